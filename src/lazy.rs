@@ -11,7 +11,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::catalogue::LoadError;
+use faultscope_labs::catalogue::ChunkLoadError;
 use faultscope_scene::Theme;
 use wasm_split_helpers::wasm_split;
 use web_sys::{File, FileList};
@@ -138,22 +138,22 @@ thread_local! {
 }
 
 #[wasm_split(home, fallible)]
-fn load_home_chunk() -> Result<HomeRenderer, LoadError> {
+fn load_home_chunk() -> Result<HomeRenderer, ChunkLoadError> {
     Ok(|props| html! { <Home ..props /> })
 }
 
 #[wasm_split(bench, fallible)]
-fn load_bench_chunk() -> Result<BenchRenderer, LoadError> {
+fn load_bench_chunk() -> Result<BenchRenderer, ChunkLoadError> {
     Ok(|props| html! { <BenchPage ..props /> })
 }
 
 #[wasm_split(runs, fallible)]
-fn load_runs_chunk() -> Result<&'static dyn RunLoader, LoadError> {
+fn load_runs_chunk() -> Result<&'static dyn RunLoader, ChunkLoadError> {
     Ok(&run_loader::Loader)
 }
 
 #[wasm_split(worker, fallible)]
-fn load_handlers_chunk() -> Result<RequestHandler, LoadError> {
+fn load_handlers_chunk() -> Result<RequestHandler, ChunkLoadError> {
     Ok(|request| Box::pin(handlers::load_and_handle(request)))
 }
 
@@ -170,8 +170,8 @@ pub(crate) fn runs() -> Option<&'static dyn RunLoader> {
 /// Loads the home page chunk.
 ///
 /// # Errors
-/// Returns [`LoadError`] if the fetch fails. The call can be retried.
-pub(crate) async fn load_home() -> Result<(), LoadError> {
+/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_home() -> Result<(), ChunkLoadError> {
     if home_renderer().is_none() {
         HOME.set(Some(load_home_chunk().await?));
     }
@@ -186,8 +186,8 @@ pub(crate) fn bench_renderer() -> Option<BenchRenderer> {
 /// Loads the benchmark page's chunk.
 ///
 /// # Errors
-/// Returns [`LoadError`] if the fetch fails. The call can be retried.
-pub(crate) async fn load_bench() -> Result<(), LoadError> {
+/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_bench() -> Result<(), ChunkLoadError> {
     BENCH.set(Some(load_bench_chunk().await?));
     Ok(())
 }
@@ -195,12 +195,12 @@ pub(crate) async fn load_bench() -> Result<(), LoadError> {
 /// Loads the chunk that handles runs.
 ///
 /// # Errors
-/// Returns [`LoadError`] if the fetch fails. The call can be retried.
-pub(crate) async fn load_runs() -> Result<&'static dyn RunLoader, LoadError> {
+/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
+pub(crate) async fn load_runs() -> Result<&'static dyn RunLoader, ChunkLoadError> {
     if runs().is_none() {
         RUN_LOADER.set(Some(load_runs_chunk().await?));
     }
-    runs().ok_or(LoadError)
+    runs().ok_or(ChunkLoadError)
 }
 
 /// Extracts a run spec from user input and checks that it opens.

@@ -4,7 +4,7 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_labs::{LAB_SUMMARIES, LabSummary};
 
 /// A unit of the course.
-pub(crate) struct Unit {
+pub(crate) struct CourseUnit {
     /// The unit's anchor on the course page.
     pub id: &'static str,
     pub title: LocalizedText,
@@ -25,7 +25,7 @@ pub(crate) struct FeaturedRun {
 }
 
 /// The units of the course, in order.
-pub(crate) static UNITS: &[Unit] = &include!(concat!(env!("OUT_DIR"), "/unit.rs"));
+pub(crate) static UNITS: &[CourseUnit] = &include!(concat!(env!("OUT_DIR"), "/unit.rs"));
 
 /// The featured runs, in order.
 pub(crate) static FEATURED_RUNS: &[FeaturedRun] = &include!(concat!(env!("OUT_DIR"), "/featured.rs"));
@@ -36,7 +36,7 @@ pub(crate) fn lab_summary(id: &str) -> Option<&'static LabSummary> {
 }
 
 /// Returns the unit that contains a lab, with its one-based number.
-pub(crate) fn unit_of(lab: &str) -> Option<(usize, &'static Unit)> {
+pub(crate) fn unit_of(lab: &str) -> Option<(usize, &'static CourseUnit)> {
     (1..).zip(UNITS).find(|(_, unit)| unit.labs.contains(&lab))
 }
 

@@ -177,7 +177,7 @@ impl PaneLayout {
 
 /// A splitter drag in progress.
 #[derive(Clone, Copy)]
-struct Drag {
+struct SplitterDrag {
     pane: Pane,
     start_px: i32,
     size_px: i32,
@@ -185,7 +185,7 @@ struct Drag {
 
 thread_local! {
     static LAYOUT: RefCell<PaneLayout> = RefCell::new(storage::get_item(STORAGE_KEY).map_or_else(PaneLayout::default, |text| PaneLayout::parse(&text)));
-    static DRAG: RefCell<Option<Drag>> = const { RefCell::new(None) };
+    static DRAG: RefCell<Option<SplitterDrag>> = const { RefCell::new(None) };
 }
 
 pub(crate) fn is_collapsed(pane: Pane) -> bool {
@@ -251,7 +251,7 @@ fn on_drag_start(pane: Pane, event: &PointerEvent) {
     let (Some(splitter), Some(size_px)) = (pane.splitter(), pane.size_px()) else { return };
     // Capturing fails only if the pointer is already gone.
     let _ = splitter.set_pointer_capture(event.pointer_id());
-    DRAG.set(Some(Drag { pane, start_px: pointer_position(pane, event), size_px }));
+    DRAG.set(Some(SplitterDrag { pane, start_px: pointer_position(pane, event), size_px }));
 }
 
 fn on_drag(pane: Pane, event: &PointerEvent) {

@@ -27,7 +27,7 @@ use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::{Playback, PlaybackTarget, TickOutcome, Transition};
+use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -472,7 +472,7 @@ impl LabPage {
     }
 
     /// Animates the run to a target position, or jumps there under reduced motion.
-    fn play_animation(&mut self, ctx: &Context<Self>, animation: Transition) {
+    fn play_animation(&mut self, ctx: &Context<Self>, animation: CursorTransition) {
         self.playback.set_target(PlaybackTarget::Transition(animation));
         self.spotlight.clear();
         // A step's text appears first and says what to watch.

@@ -6,7 +6,7 @@ use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_sim::RunSpec;
 
 /// The result of reopening a run.
-pub(crate) struct Reopened {
+pub(crate) struct ReopenedRun {
     pub(crate) session: Session,
     /// The settings and actions that no longer apply, as text.
     pub(crate) omitted: Vec<String>,
@@ -18,12 +18,12 @@ fn base_spec(session: &Session) -> RunSpec {
 }
 
 /// Reopens the run with another variant of the same lab.
-pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<Reopened, OpenError> {
+pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
     open_lenient(RunSpec { variant: variant.to_owned(), ..base_spec(session) }, None)
 }
 
 /// Reopens the run with one setting changed.
-pub(crate) fn with_setting(session: &Session, key: &str, value: &str) -> Result<Reopened, OpenError> {
+pub(crate) fn with_setting(session: &Session, key: &str, value: &str) -> Result<ReopenedRun, OpenError> {
     let mut spec = base_spec(session);
     spec.settings.retain(|(existing, _)| existing != key);
     spec.settings.push((key.to_owned(), value.to_owned()));
@@ -31,13 +31,13 @@ pub(crate) fn with_setting(session: &Session, key: &str, value: &str) -> Result<
 }
 
 /// Reopens the run with another seed.
-pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<Reopened, OpenError> {
+pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, OpenError> {
     open_lenient(RunSpec { seed, ..base_spec(session) }, None)
 }
 
 /// Opens a run, omitting whatever does not apply. An error in the variant or in the setting `required_key` is
 /// returned instead.
-fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<Reopened, OpenError> {
+fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
     let is_fatal = |error: &OpenError| match error {
         OpenError::UnknownVariant(..) => true,
         OpenError::UnknownSetting(key, _) => required_key == Some(key),
@@ -56,7 +56,7 @@ fn open_lenient(spec: RunSpec, required_key: Option<&str>) -> Result<Reopened, O
     });
     omitted.extend(unused);
     session.seek_step(session.boot_steps());
-    Ok(Reopened { session, omitted })
+    Ok(ReopenedRun { session, omitted })
 }
 
 #[cfg(test)]

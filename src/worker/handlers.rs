@@ -6,7 +6,7 @@ mod why;
 
 use std::cell::RefCell;
 
-use faultscope_framework::lab::builder::{build_config, nemesis};
+use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::bench::{WORKLOADS, Workload};

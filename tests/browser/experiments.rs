@@ -1,7 +1,7 @@
 //! Experiments in the web worker: agreement with native results, progress and cancellation.
 
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::experiment::Sample;
+use faultscope_framework::lab::experiment::TrialSample;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::experiments;
 
@@ -44,7 +44,7 @@ fn experiment_results_match_native(lab: &'static Lab) {
             "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
         );
         let study = faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
-        let samples: Vec<Sample> = (0..study.total_trials()).map(|number| study.trial(number)).collect();
+        let samples: Vec<TrialSample> = (0..study.total_trials()).map(|number| study.trial(number)).collect();
         let native = serde_json::to_value(study.report(&samples).rows(Lang::En)).unwrap();
         assert_eq!(actual, native, "{}", experiment.id);
     }

@@ -3,7 +3,7 @@
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export;
-use faultscope_framework::render::spacetime::Window;
+use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_labs::LABS;
 use serde_json::{Value, json};
@@ -172,7 +172,7 @@ fn animation_respects_reduced_motion() {
     let session = faultscope_labs::open(&spec_at_step(lab, 120)).unwrap();
     let mut page = open_share(lab, 120);
     let (_, animation) = download(&mut page, "animation");
-    assert!(Window::around_cursor(&session).from_us < Window::around_cursor(&session).until_us);
+    assert!(TimeWindow::around_cursor(&session).from_us < TimeWindow::around_cursor(&session).until_us);
 
     // Inline the SVG to inspect its computed styles, in a blank page because the site's CSP blocks foreign
     // style sheets.

@@ -1,7 +1,7 @@
 //! Cross-platform determinism: every variant of every lab has the same fingerprints in WebAssembly and native
 //! code, under random faults.
 
-use faultscope_framework::lab::builder::{build_config, nemesis};
+use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_labs::LABS;

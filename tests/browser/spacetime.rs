@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
-use faultscope_framework::render::spacetime::{Window, cone, nearest_step};
+use faultscope_framework::render::spacetime::{TimeWindow, cone, nearest_step};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::LABS;
 use faultscope_labs::bench::Workload;
@@ -39,9 +39,9 @@ fn spacetime_state(page: &mut Page) -> Value {
     page.eval("JSON.parse(faultscope_spacetime())")
 }
 
-fn visible_window(page: &mut Page) -> Window {
+fn visible_window(page: &mut Page) -> TimeWindow {
     let state = spacetime_state(page);
-    Window { from_us: state["from_us"].as_u64().unwrap(), until_us: state["until_us"].as_u64().unwrap() }
+    TimeWindow { from_us: state["from_us"].as_u64().unwrap(), until_us: state["until_us"].as_u64().unwrap() }
 }
 
 fn lane_names(page: &mut Page) -> Vec<String> {

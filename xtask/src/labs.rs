@@ -51,11 +51,11 @@ pub(crate) struct Lab {
     pub(crate) opening: String,
     #[serde(rename = "miniature")]
     preview_run: String,
-    pub(crate) variants: Vec<Item>,
+    pub(crate) variants: Vec<VariantOrExperiment>,
     #[serde(rename = "stories")]
     pub(crate) lessons: Vec<Lesson>,
     redirects: Vec<Redirect>,
-    pub(crate) experiments: Vec<Item>,
+    pub(crate) experiments: Vec<VariantOrExperiment>,
     pub(crate) terms: Vec<Term>,
 }
 
@@ -81,7 +81,7 @@ struct Redirect {
 
 /// A variant or experiment. Only flawed variants have `flaw` and `code`.
 #[derive(Deserialize, PartialEq)]
-pub(crate) struct Item {
+pub(crate) struct VariantOrExperiment {
     pub(crate) id: String,
     pub(crate) title: Bilingual,
     pub(crate) flaw: Option<Bilingual>,

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, NemesisOptions};
+use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
@@ -120,11 +120,11 @@ pub(crate) struct NemesisArgs {
 
 impl NemesisArgs {
     /// Returns the random faults of a seed.
-    pub(crate) fn faults(&self, seed: u64) -> Faults {
+    pub(crate) fn faults(&self, seed: u64) -> FaultPlan {
         if self.fault_rate.is_none() && self.fault_budget.is_none() && !self.no_heal {
-            return Faults::Mixed(seed);
+            return FaultPlan::Mixed(seed);
         }
-        Faults::Custom(NemesisOptions {
+        FaultPlan::Custom(NemesisOptions {
             seed,
             rate_per_thousand_s: self.fault_rate,
             budget: self.fault_budget.unwrap_or(u32::MAX),
@@ -158,8 +158,8 @@ pub(crate) struct RunArgs {
     #[command(flatten)]
     pub(crate) nemesis: NemesisArgs,
     /// Output format.
-    #[arg(long, value_enum, default_value_t = Format::Summary)]
-    pub(crate) format: Format,
+    #[arg(long, value_enum, default_value_t = RunFormat::Summary)]
+    pub(crate) format: RunFormat,
     /// Number of animation frames.
     #[arg(long, value_name = "N", default_value_t = 96)]
     #[arg(value_parser = clap::value_parser!(u32).range(2..=i64::from(MAX_ANIMATION_FRAMES)))]
@@ -217,25 +217,25 @@ pub(crate) struct ExploreArgs {
     pub(crate) at: Option<u64>,
     /// Maximum crashes per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) crashes: Budget,
+    pub(crate) crashes: TransitionBudget,
     /// Maximum number of nodes down at once.
     #[arg(long, alias = "down", value_name = "N", default_value_t = 1, value_parser = parse_u32)]
     pub(crate) max_down: u32,
     /// Maximum dropped messages per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) drops: Budget,
+    pub(crate) drops: TransitionBudget,
     /// Maximum duplicated messages per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) duplicates: Budget,
+    pub(crate) duplicates: TransitionBudget,
     /// Maximum node pauses per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "0", value_parser = parse_budget)]
-    pub(crate) pauses: Budget,
+    pub(crate) pauses: TransitionBudget,
     /// Maximum timer firings per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "2", value_parser = parse_budget)]
-    pub(crate) timers: Budget,
+    pub(crate) timers: TransitionBudget,
     /// Maximum client commands per path, or 'any'.
     #[arg(long, value_name = "N", default_value = "1", value_parser = parse_budget)]
-    pub(crate) commands: Budget,
+    pub(crate) commands: TransitionBudget,
     /// Maximum transitions per path.
     #[arg(long, alias = "depth", value_name = "N", value_parser = parse_u32)]
     pub(crate) max_depth: Option<u32>,
@@ -267,7 +267,7 @@ pub(crate) struct ExploreArgs {
 
 /// A per-path limit on one kind of transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Budget {
+pub(crate) enum TransitionBudget {
     AtMost(u32),
     Unlimited,
 }
@@ -420,7 +420,7 @@ pub(crate) enum FaultsArg {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Format {
+pub(crate) enum RunFormat {
     /// JSON Lines, one per step.
     Events,
     /// JSON Lines, one per node state change.
@@ -595,10 +595,12 @@ fn parse_rate(text: &str) -> Result<u32, String> {
     if (1..=1_000_000).contains(&rate) { Ok(rate) } else { Err(invalid()) }
 }
 
-fn parse_budget(text: &str) -> Result<Budget, String> {
+fn parse_budget(text: &str) -> Result<TransitionBudget, String> {
     match text {
-        "any" => Ok(Budget::Unlimited),
-        number => number.parse().map(Budget::AtMost).map_err(|_| "expected a number or 'any'".to_owned()),
+        "any" => Ok(TransitionBudget::Unlimited),
+        number => {
+            number.parse().map(TransitionBudget::AtMost).map_err(|_| "expected a number or 'any'".to_owned())
+        }
     }
 }
 

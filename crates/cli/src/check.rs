@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{PropertyResult, PropertyVerdict};
 use faultscope_framework::lab::i18n::Lang;
@@ -38,7 +38,7 @@ struct PropertySummary {
     /// The smallest seed that violated the property.
     first_seed: Option<u64>,
     /// The smallest violating runs, sorted by action count and then by seed.
-    violations: Vec<Violation>,
+    violations: Vec<ViolatingRun>,
 }
 
 impl PropertySummary {
@@ -53,7 +53,7 @@ impl PropertySummary {
 
 /// A run that violated a property.
 #[derive(Clone)]
-struct Violation {
+struct ViolatingRun {
     trial: Trial,
     /// The number of actions up to the violation.
     actions: usize,
@@ -66,7 +66,7 @@ const MAX_SHRINK_CANDIDATES: usize = 3;
 
 /// The aggregated results of all runs.
 #[derive(Clone, Default)]
-struct Summary {
+struct CheckSummary {
     runs: u64,
     steps: u64,
     actions: u64,
@@ -107,7 +107,7 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
         seed,
         faults: match args.faults {
             FaultsArg::Random => args.nemesis.faults(seed),
-            FaultsArg::None => Faults::None,
+            FaultsArg::None => FaultPlan::None,
         },
         until_us: args.until,
     };
@@ -126,9 +126,9 @@ pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcom
     Ok(if totals.has_passed() { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
-fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Result<Summary, OpenError> {
+fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Result<CheckSummary, OpenError> {
     let bar = progress::bar(args.seeds.end - args.seeds.start, "checking");
-    let add_trial = |mut totals: Summary, seed| {
+    let add_trial = |mut totals: CheckSummary, seed| {
         let trial = trial(seed);
         if args.swarm && !trial.violated_assumptions()?.is_empty() {
             totals.excluded_runs += 1;
@@ -147,8 +147,8 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
         bar.inc(1);
         Ok(totals)
     };
-    let partial = args.seeds.clone().into_par_iter().try_fold(Summary::default, add_trial);
-    let totals = partial.try_reduce(Summary::default, |one, other| Ok(one.merge(other)));
+    let partial = args.seeds.clone().into_par_iter().try_fold(CheckSummary::default, add_trial);
+    let totals = partial.try_reduce(CheckSummary::default, |one, other| Ok(one.merge(other)));
     bar.finish_and_clear();
     totals
 }
@@ -157,8 +157,8 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
 type Counterexamples = BTreeMap<&'static str, (u64, ShrunkRun)>;
 
 /// Shrinks a few violating runs per property and keeps the one with the fewest actions.
-fn shrink_violations(totals: &Summary) -> Counterexamples {
-    let violation: Vec<&Violation> =
+fn shrink_violations(totals: &CheckSummary) -> Counterexamples {
+    let violation: Vec<&ViolatingRun> =
         totals.properties.values().flat_map(|property| &property.violations).collect();
     let bar = progress::bar(violation.len() as u64, "shrinking");
     let shrunk = violation.into_par_iter().map(|violation| {
@@ -178,7 +178,7 @@ fn shrink_violations(totals: &Summary) -> Counterexamples {
     counterexamples
 }
 
-impl Summary {
+impl CheckSummary {
     fn claimed(&self) -> impl Iterator<Item = &PropertySummary> {
         self.properties.values().filter(|property| property.is_claimed)
     }
@@ -202,7 +202,7 @@ impl Summary {
             *totals += count;
         }
         for (index, result) in trial_result.properties.iter().enumerate() {
-            let violation = result.is_violated().then(|| Violation::new(trial, result, &trial_result));
+            let violation = result.is_violated().then(|| ViolatingRun::new(trial, result, &trial_result));
             let partial = PropertySummary {
                 kind: result.mode,
                 is_claimed: result.is_claimed,
@@ -252,7 +252,7 @@ impl Summary {
     }
 }
 
-impl Violation {
+impl ViolatingRun {
     fn new(trial: &Trial, result: &PropertyResult, trial_result: &TrialResult) -> Self {
         let actions = trial_result.counterexample(result).actions.len();
         Self { trial: trial.clone(), actions, result: result.clone(), trial_result: trial_result.clone() }
@@ -281,7 +281,7 @@ fn report_json(
     args: &CheckArgs,
     spec: &RunSpec,
     session: &Session,
-    totals: &Summary,
+    totals: &CheckSummary,
     counterexamples: &Counterexamples,
 ) -> Value {
     let lab = session.lab();
@@ -362,7 +362,7 @@ fn write_report(
     args: &CheckArgs,
     spec: &RunSpec,
     session: &Session,
-    totals: &Summary,
+    totals: &CheckSummary,
     counterexamples: &Counterexamples,
     out: &mut dyn Write,
 ) -> std::io::Result<()> {

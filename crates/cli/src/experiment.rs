@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, chart};
-use faultscope_framework::lab::experiment::Sample;
+use faultscope_framework::lab::experiment::TrialSample;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_labs::catalogue::{experiment, experiments};
@@ -80,7 +80,7 @@ fn suggest_setting(name: &str, pairs: &[(String, String)]) -> Option<String> {
 }
 
 /// Runs all trials in parallel and returns their samples in order.
-fn run_trials(experiment_run: &ExperimentRun) -> Vec<Sample> {
+fn run_trials(experiment_run: &ExperimentRun) -> Vec<TrialSample> {
     let bar = progress::bar(experiment_run.total_trials(), experiment_run.experiment.id);
     let samples = (0..experiment_run.total_trials()).into_par_iter().map(|number| {
         let sample = experiment_run.trial(number);

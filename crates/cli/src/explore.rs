@@ -12,7 +12,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value, json};
 
-use crate::arguments::{Budget, DisksArg, ExploreArgs};
+use crate::arguments::{DisksArg, ExploreArgs, TransitionBudget};
 use crate::error::{CliError, CliOutcome};
 use crate::strings;
 use crate::{progress, run};
@@ -50,9 +50,9 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
 }
 
 fn build_bounds(args: &ExploreArgs, session: &Session) -> Result<Bounds, CliError> {
-    let budget = |budget: Budget| match budget {
-        Budget::Unlimited => None,
-        Budget::AtMost(max) => Some(max),
+    let budget = |budget: TransitionBudget| match budget {
+        TransitionBudget::Unlimited => None,
+        TransitionBudget::AtMost(max) => Some(max),
     };
     Ok(Bounds {
         crashes: budget(args.crashes),

@@ -4,8 +4,8 @@ use std::io::Write;
 use std::path::Path;
 
 use faultscope_framework::analysis::assumptions;
+use faultscope_framework::lab::cli_tool;
 use faultscope_framework::lab::i18n::{Lang, closest_match};
-use faultscope_framework::lab::tool;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question};
@@ -15,7 +15,7 @@ use faultscope_labs::{LABS, catalogue};
 
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::error::{CliError, CliOutcome};
-use crate::markdown::{self, Embed};
+use crate::markdown::{self, BlockContent};
 use crate::run::{read_file, render_options};
 use crate::suggestions::{format_invocation, invocation_for};
 
@@ -32,7 +32,7 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         if markdown::is_markdown(name) {
             embeds.extend(markdown::embeds(name, &read_file(name)?)?);
         } else {
-            embeds.push(Embed::Lesson { name: name.clone(), source: load_source(name)? });
+            embeds.push(BlockContent::Lesson { name: name.clone(), source: load_source(name)? });
         }
     }
     if embeds.is_empty() {
@@ -40,7 +40,7 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         return Ok(CliOutcome::Failed);
     }
     if args.format != LessonFormat::Text {
-        let [Embed::Lesson { name, source }] = &embeds[..] else {
+        let [BlockContent::Lesson { name, source }] = &embeds[..] else {
             return Err(CliError::Input("this format takes exactly one lesson".to_owned()));
         };
         return print_export(name, source, args, out);
@@ -51,8 +51,8 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
             writeln!(out)?;
         }
         match embed {
-            Embed::Run(spec) => writeln!(out, "#{spec}")?,
-            Embed::Lesson { name, source } => {
+            BlockContent::Run(spec) => writeln!(out, "#{spec}")?,
+            BlockContent::Lesson { name, source } => {
                 if print_lesson(name, source, args.lang.into(), out)? == CliOutcome::Failed {
                     outcome = CliOutcome::Failed;
                 }
@@ -146,7 +146,7 @@ pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
         None => {
             let lab = name.split('/').next();
             let of_lab: Vec<&str> = known.iter().copied().filter(|id| id.split('/').next() == lab).collect();
-            tool::unknown_name_message("lesson", name, if of_lab.is_empty() { &known } else { &of_lab })
+            cli_tool::unknown_name_message("lesson", name, if of_lab.is_empty() { &known } else { &of_lab })
         }
     }))
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use faultscope_framework::lab::tool::unknown_name_message;
+use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::{import, lesson};
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
@@ -35,7 +35,7 @@ const ATTRIBUTES: [&str; 18] = [
 
 /// What a block shows.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Embed {
+pub(crate) enum BlockContent {
     /// A run spec that opens.
     Run(String),
     /// A lesson's source, and the file to name in errors.
@@ -51,12 +51,12 @@ pub(crate) fn is_markdown(name: &str) -> bool {
 ///
 /// # Errors
 /// Returns an error with the file's line number if a run or attribute is invalid, or a lesson file is missing.
-pub(crate) fn embeds(name: &str, markdown: &str) -> Result<Vec<Embed>, CliError> {
+pub(crate) fn embeds(name: &str, markdown: &str) -> Result<Vec<BlockContent>, CliError> {
     let read = |(preceding_lines, text): (usize, String)| {
         // Blank lines before a lesson make its line numbers those of the Markdown file.
         let source = "\n".repeat(preceding_lines) + &text;
         if lesson::is_lesson(&text) {
-            Ok(Embed::Lesson { name: name.to_owned(), source })
+            Ok(BlockContent::Lesson { name: name.to_owned(), source })
         } else {
             read_attributes(name, &source, preceding_lines)
         }
@@ -105,7 +105,7 @@ fn language(info: &str) -> &str {
 }
 
 /// Reads a block of `ATTRIBUTE VALUE` lines, of which the first may be a bare run spec.
-fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<Embed, CliError> {
+fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockContent, CliError> {
     let error_at = |line: usize, what: String| CliError::Input(format!("{name}: line {line}: {what}"));
     let (mut run, mut lesson_id, mut file) = (None, None, None);
     let lines = source
@@ -139,22 +139,25 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<Embed,
     if let Some((file, line)) = file {
         let path = Path::new(name).with_file_name(file).display().to_string();
         let source = read_file(&path).map_err(|error| error_at(line, error.to_string()))?;
-        return Ok(Embed::Lesson { name: path, source });
+        return Ok(BlockContent::Lesson { name: path, source });
     }
     let (run, line) =
         run.ok_or_else(|| error_at(fence_line, "the block names no run or lesson".to_owned()))?;
     let link = import::spec_from_text(run).and_then(|link| import::resolve_link(&link));
     let (spec, attached) = link.map_err(|error| error_at(line, error.to_string()))?;
     if let Some(source) = attached {
-        return Ok(Embed::Lesson { name: format!("{name}: the link on line {line}"), source });
+        return Ok(BlockContent::Lesson { name: format!("{name}: the link on line {line}"), source });
     }
     let lab = match faultscope_labs::lab(&spec) {
         Some(lab) => lab,
         None => faultscope_labs::open(&spec).map_err(|error| error_at(line, error.to_string()))?.lab(),
     };
-    let Some((id, line)) = lesson_id else { return Ok(Embed::Run(spec)) };
+    let Some((id, line)) = lesson_id else { return Ok(BlockContent::Run(spec)) };
     let name = format!("{}/{id}", lab.id);
-    Ok(Embed::Lesson { source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?, name })
+    Ok(BlockContent::Lesson {
+        source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?,
+        name,
+    })
 }
 
 fn is_time(text: &str) -> bool {
@@ -179,7 +182,7 @@ mod tests {
     fn invalid_attributes_name_their_line() {
         let lab = faultscope_labs::LABS[0].id;
         let read = |lines: &str| embeds("a.md", &format!("Text\n\n```faultscope\n{lab}\n{lines}\n```\n"));
-        assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [Embed::Run(lab.to_owned())]);
+        assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [BlockContent::Run(lab.to_owned())]);
         for (line, part) in [
             ("start soon", "invalid time"),
             ("speed 0", "invalid speed"),

@@ -10,17 +10,17 @@ use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, excerpt};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Variant, builder};
+use faultscope_framework::lab::{Variant, config_builder};
 use faultscope_framework::render::export::AnimationOptions;
-use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, Window};
+use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::session::{Session, SessionEvent};
-use faultscope_framework::run::span::Span;
+use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::{import, link};
 use faultscope_labs::{LABS, catalogue};
 use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
-use crate::arguments::{FaultsArg, Format, RunArgs, RunSelection, parse_settings};
+use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
 use crate::{progress, script, suggestions};
 
@@ -55,26 +55,26 @@ pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome,
             "--from is after the end of the run; lower it or raise --until".to_owned(),
         ));
     }
-    let span = Span { last, ..Span::from_times(&session, args.from.unwrap_or(0), until_us) };
+    let span = StepRange { last, ..StepRange::from_times(&session, args.from.unwrap_or(0), until_us) };
     let lang = args.lang.into();
     match args.format {
-        Format::Events => export::events(&session, span, out)?,
-        Format::States => export::states(&session, span, out)?,
-        Format::History => export::history(&session, span, out)?,
-        Format::Shiviz => export::shiviz(&session, span, lang, out)?,
-        Format::Mermaid => print_mermaid(&session, span, lang, out)?,
-        Format::Svg => {
+        RunFormat::Events => export::events(&session, span, out)?,
+        RunFormat::States => export::states(&session, span, out)?,
+        RunFormat::History => export::history(&session, span, out)?,
+        RunFormat::Shiviz => export::shiviz(&session, span, lang, out)?,
+        RunFormat::Mermaid => print_mermaid(&session, span, lang, out)?,
+        RunFormat::Svg => {
             let cursor = spec.cursor.filter(|_| args.until.is_none());
             out.write_all(render_diagram(&mut session, cursor, until_us, args).as_bytes())?;
         }
-        Format::Spacetime => out.write_all(render_spacetime(&session, until_us, args)?.as_bytes())?,
-        Format::Animation => out.write_all(render_animation(&session, until_us, args)?.as_bytes())?,
-        Format::Link => writeln!(out, "#{}", session.link())?,
-        Format::Run => out.write_all(export::run_file(&session).as_bytes())?,
-        Format::Summary if print_summary(&session, last, args, out)? == CliOutcome::Failed => {
+        RunFormat::Spacetime => out.write_all(render_spacetime(&session, until_us, args)?.as_bytes())?,
+        RunFormat::Animation => out.write_all(render_animation(&session, until_us, args)?.as_bytes())?,
+        RunFormat::Link => writeln!(out, "#{}", session.link())?,
+        RunFormat::Run => out.write_all(export::run_file(&session).as_bytes())?,
+        RunFormat::Summary if print_summary(&session, last, args, out)? == CliOutcome::Failed => {
             return Ok(CliOutcome::Failed);
         }
-        Format::Summary => {}
+        RunFormat::Summary => {}
     }
     // A truncated run is not a pass.
     Ok(if is_complete { CliOutcome::Passed } else { CliOutcome::Failed })
@@ -113,7 +113,12 @@ pub(crate) fn print_warnings(session: &mut Session) {
     }
 }
 
-fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write) -> Result<(), CliError> {
+fn print_mermaid(
+    session: &Session,
+    span: StepRange,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
     let written = export::mermaid(session, span, lang, out)?;
     if written < span.last {
         let ending = export::mermaid_ending(written, span.last, lang);
@@ -124,15 +129,15 @@ fn print_mermaid(session: &Session, span: Span, lang: Lang, out: &mut dyn Write)
 
 /// Returns the time window to draw: the requested one, else around the spec's cursor, else the start of the
 /// run.
-fn window(session: &Session, until_us: u64, args: &RunArgs) -> Window {
+fn window(session: &Session, until_us: u64, args: &RunArgs) -> TimeWindow {
     let session_us = session.now_us();
     match (args.from, args.until) {
-        (None, None) if session_us > 0 => Window::around_cursor(session),
-        (None, None) => Window { from_us: 0, until_us: DEFAULT_WINDOW_US.min(until_us) },
+        (None, None) if session_us > 0 => TimeWindow::around_cursor(session),
+        (None, None) => TimeWindow { from_us: 0, until_us: DEFAULT_WINDOW_US.min(until_us) },
         (Some(from_us), None) => {
-            Window { from_us, until_us: from_us.saturating_add(DEFAULT_WINDOW_US).min(until_us) }
+            TimeWindow { from_us, until_us: from_us.saturating_add(DEFAULT_WINDOW_US).min(until_us) }
         }
-        (from_us, Some(until_us)) => Window { from_us: from_us.unwrap_or(0), until_us },
+        (from_us, Some(until_us)) => TimeWindow { from_us: from_us.unwrap_or(0), until_us },
     }
 }
 
@@ -142,7 +147,7 @@ fn render_spacetime(session: &Session, until_us: u64, args: &RunArgs) -> Result<
     let width = f64::from(args.size.map_or(SPACETIME_WIDTH, |(width, _)| width));
     let options = spacetime::SpacetimeOptions { width, lang, playhead_us: None, cone_step: None };
     if let Some(&(_, at_us)) = args.cut.first() {
-        let mut frontier = spacetime::Frontier::at_time(session, at_us);
+        let mut frontier = spacetime::CutFrontier::at_time(session, at_us);
         args.cut.iter().for_each(|&(node, at_us)| frontier.set_time(&[node], at_us));
         eprintln!("{}", frontier.evaluate(session).describe(session, lang));
         return export::spacetime_with_cut(session, window, &options, &frontier, args.theme.into())
@@ -244,8 +249,8 @@ fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Resu
     let schema = variant.settings();
     let pairs = spec.settings.iter().map(|(key, value)| (key.as_str(), value.as_str()));
     // Invalid settings are reported when the run is opened.
-    let Ok(settings) = builder::parse_settings(&schema, pairs) else { return Ok(()) };
-    for (key, pair) in builder::overridden_settings(variant, &settings) {
+    let Ok(settings) = config_builder::parse_settings(&schema, pairs) else { return Ok(()) };
+    for (key, pair) in config_builder::overridden_settings(variant, &settings) {
         let message = SessionEvent::OverriddenSetting(pair).message(Lang::En);
         if given.iter().any(|(given, _)| given == key) {
             return Err(CliError::Input(format!("--set {message}")));

@@ -12,7 +12,7 @@ use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::experiment;
 
-use crate::arguments::{Format, one_line};
+use crate::arguments::{RunFormat, one_line};
 
 /// Names that other tools use for each subcommand.
 const SYNONYMS: [(&str, &[&str]); 6] = [
@@ -229,7 +229,7 @@ fn correct_positional(index: usize, command: &Command, args: &[String]) -> Optio
     if arg == "random" {
         return option("faults");
     }
-    if name == "run" && Format::from_str(arg, true).is_ok() {
+    if name == "run" && RunFormat::from_str(arg, true).is_ok() {
         return option("format");
     }
     let variants = named_lab(args)?.variants.iter().map(|variant| variant.info().id);

@@ -2,9 +2,9 @@
 
 use std::io::Write;
 
+use faultscope_framework::lab::cli_tool;
+use faultscope_framework::lab::cli_tool::ToolError;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::tool;
-use faultscope_framework::lab::tool::ToolError;
 use faultscope_labs::LABS;
 
 use crate::arguments::subcommands;
@@ -25,7 +25,7 @@ pub(crate) fn run(argv: &[String], out: &mut dyn Write) -> Result<CliOutcome, Cl
         let mut known = subcommands();
         known.extend(tools.by_ref().map(|tool| tool.name.to_owned()));
         let known: Vec<&str> = known.iter().map(String::as_str).collect();
-        return Err(CliError::Input(tool::unknown_name_message("command", name, &known)));
+        return Err(CliError::Input(cli_tool::unknown_name_message("command", name, &known)));
     };
     if arguments.iter().any(|arg| arg == "--help" || arg == "-h") {
         let description = found.about.get(Lang::En);

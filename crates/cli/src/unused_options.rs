@@ -4,8 +4,8 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, Budget, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, Format,
-    RunArgs,
+    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, RunArgs,
+    RunFormat, TransitionBudget,
 };
 
 /// Option names, whether they take effect in this invocation, and the explanation if they do not.
@@ -39,7 +39,9 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
 }
 
 fn run_rules(args: &RunArgs) -> Vec<Rule> {
-    use Format::{Animation, Events, History, Link, Mermaid, Run, Shiviz, Spacetime, States, Summary, Svg};
+    use RunFormat::{
+        Animation, Events, History, Link, Mermaid, Run, Shiviz, Spacetime, States, Summary, Svg,
+    };
     let format = args.format;
     let name = format.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
     let with = |needs: &str| format!("with --format {name}; {needs}");
@@ -74,7 +76,11 @@ fn check_rules(args: &CheckArgs) -> Vec<Rule> {
 }
 
 fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
-    vec![(&["max_down"], args.crashes != Budget::AtMost(0), "without crashes; add --crashes 1".to_owned())]
+    vec![(
+        &["max_down"],
+        args.crashes != TransitionBudget::AtMost(0),
+        "without crashes; add --crashes 1".to_owned(),
+    )]
 }
 
 fn bench_rules(args: &BenchArgs) -> Vec<Rule> {

@@ -2,7 +2,9 @@
 
 use std::io::Write;
 
-use faultscope_framework::analysis::explain::{Cause, CauseSearch, Change, Explanation, MAX_REPLAYS};
+use faultscope_framework::analysis::explain::{
+    Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
+};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::lab::units::format_seconds;
@@ -132,7 +134,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
 
 /// Serialises a cause together with the counterfactual run, so that the user can verify it.
 fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
-    let part = |part: &faultscope_framework::analysis::explain::Factor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
+    let part = |part: &faultscope_framework::analysis::explain::CauseFactor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
         "words": search.describe_cause(cause, lang),
         "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
@@ -140,13 +142,13 @@ fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     })
 }
 
-const fn change_kind_name(change: &Change) -> &'static str {
+const fn change_kind_name(change: &CounterfactualEdit) -> &'static str {
     match change {
-        Change::RemoveAction(_) => "action",
-        Change::KeepWrites { .. } => "lost_write",
-        Change::DropMessage(_) => "message",
-        Change::DeliverMessage(_) => "lost_message",
-        Change::ResetSetting(_) => "setting",
-        Change::SwitchVariant(_) => "missing_rule",
+        CounterfactualEdit::RemoveAction(_) => "action",
+        CounterfactualEdit::KeepWrites { .. } => "lost_write",
+        CounterfactualEdit::DropMessage(_) => "message",
+        CounterfactualEdit::DeliverMessage(_) => "lost_message",
+        CounterfactualEdit::ResetSetting(_) => "setting",
+        CounterfactualEdit::SwitchVariant(_) => "missing_rule",
     }
 }

@@ -70,9 +70,9 @@ impl LabSummary {
 /// The error returned when a lab's chunk fails to load.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("failed to load the lab's WebAssembly chunk")]
-pub struct LoadError;
+pub struct ChunkLoadError;
 
-impl From<wasm_split_helpers::SplitLoaderError> for LoadError {
+impl From<wasm_split_helpers::SplitLoaderError> for ChunkLoadError {
     fn from(_: wasm_split_helpers::SplitLoaderError) -> Self {
         Self
     }
@@ -91,10 +91,10 @@ macro_rules! catalogue {
         pub static LAB_SUMMARIES: &[LabSummary] = &[$(LabSummary::from_lab(&crate::$name::LAB, $first)),*];
 
         mod chunks {
-            use super::{Lab, LoadError};
+            use super::{Lab, ChunkLoadError};
             $(
                 #[wasm_split_helpers::wasm_split($name, fallible)]
-                pub(super) fn $name() -> Result<&'static Lab, LoadError> {
+                pub(super) fn $name() -> Result<&'static Lab, ChunkLoadError> {
                     Ok(&crate::$name::LAB)
                 }
             )*
@@ -103,8 +103,8 @@ macro_rules! catalogue {
         /// Loads a lab, or returns `None` if the id is unknown.
         ///
         /// # Errors
-        /// Returns [`LoadError`] if the chunk fails to load. The call can be retried.
-        pub async fn load_lab(id: &str) -> Result<Option<&'static Lab>, LoadError> {
+        /// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
+        pub async fn load_lab(id: &str) -> Result<Option<&'static Lab>, ChunkLoadError> {
             if let Some(lab) = lab(id) {
                 return Ok(Some(lab));
             }
@@ -142,8 +142,8 @@ catalogue! {
 /// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.
 ///
 /// # Errors
-/// Returns [`LoadError`] if the chunk fails to load. The call can be retried.
-pub async fn load_lab_for(link: &str) -> Result<(), LoadError> {
+/// Returns [`ChunkLoadError`] if the chunk fails to load. The call can be retried.
+pub async fn load_lab_for(link: &str) -> Result<(), ChunkLoadError> {
     match pending_lab(link) {
         Some(id) => load_lab(&id).await.map(drop),
         None => Ok(()),

@@ -29,4 +29,4 @@ mod testing;
 
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::LABS;
-pub use catalogue::{LAB_SUMMARIES, LabSummary, LoadError, bench, lab, open, open_spec};
+pub use catalogue::{ChunkLoadError, LAB_SUMMARIES, LabSummary, bench, lab, open, open_spec};

@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::schema::Settings;
@@ -30,7 +30,7 @@ pub(crate) fn random_trial(
     until_us: u64,
 ) -> Trial {
     let settings = Settings::defaults(&variant.settings());
-    Trial { lab, variant, settings, seed, faults: Faults::Random(seed), until_us }
+    Trial { lab, variant, settings, seed, faults: FaultPlan::Random(seed), until_us }
 }
 
 /// Returns a [`random_trial`] for each of the lab's variants and each of the [`oracle_seeds`].

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 
-use crate::network::{Latency, Links, MessageId};
+use crate::network::{Latency, LinkSelector, MessageId};
 
 /// The point at which an action is applied: a virtual time and a position among the steps at that time.
 ///
@@ -125,28 +125,28 @@ pub enum Action {
     /// Sets the message latency.
     Latency {
         /// The affected links.
-        links: Links,
+        links: LinkSelector,
         /// The new one-way latency.
         latency: Latency,
     },
     /// Sets the probability of message loss.
     Loss {
         /// The affected links.
-        links: Links,
+        links: LinkSelector,
         /// The probability in parts per million, 0 to 1,000,000.
         probability_ppm: u32,
     },
     /// Sets the probability that a message is delivered twice.
     Duplication {
         /// The affected links.
-        links: Links,
+        links: LinkSelector,
         /// The probability in parts per million, 0 to 1,000,000.
         probability_ppm: u32,
     },
     /// Sets the probability that a message is delayed so that later ones overtake it.
     Reordering {
         /// The affected links.
-        links: Links,
+        links: LinkSelector,
         /// The probability in parts per million, 0 to 1,000,000.
         probability_ppm: u32,
     },

@@ -9,7 +9,7 @@ use std::fmt::{self, Display, Write};
 use faultscope_core::NodeId;
 
 use crate::action::{Action, InboxOrder, NodeAction};
-use crate::network::{Latency, LatencyDistribution, Links, MessageId};
+use crate::network::{Latency, LatencyDistribution, LinkSelector, MessageId};
 use crate::run_spec::{MAX_TIME_US, ParseErrorKind, abbreviate, is_word, parse_number, parse_time_us};
 
 /// The maximum number of nodes on one side of a partition.
@@ -189,7 +189,7 @@ fn parse_message_action(verb: &str, arguments: &[&str]) -> Option<Action> {
 fn parse_link_action(verb: &str, arguments: &[&str]) -> Option<Action> {
     let (links, rest) = match arguments {
         [endpoints, rest @ ..] if parse_links(endpoints).is_some() => (parse_links(endpoints)?, rest),
-        rest => (Links::All, rest),
+        rest => (LinkSelector::All, rest),
     };
     Some(match (verb, rest) {
         ("latency", [range]) => {
@@ -229,11 +229,11 @@ fn parse_group(text: &str) -> Option<Vec<NodeId>> {
     Some(nodes)
 }
 
-fn parse_links(text: &str) -> Option<Links> {
+fn parse_links(text: &str) -> Option<LinkSelector> {
     let (from, to) = text.split_once('-')?;
     match (parse_zone(from), parse_zone(to)) {
-        (Some(from), Some(to)) => Some(Links::Zones { from, to }),
-        _ => parse_link(text).map(|(from, to)| Links::One { from, to }),
+        (Some(from), Some(to)) => Some(LinkSelector::Zones { from, to }),
+        _ => parse_link(text).map(|(from, to)| LinkSelector::One { from, to }),
     }
 }
 
@@ -366,11 +366,11 @@ fn write_partition(f: &mut fmt::Formatter<'_>, from: &[NodeId], to: &[NodeId], o
     Ok(())
 }
 
-fn write_links(f: &mut fmt::Formatter<'_>, links: Links) -> fmt::Result {
+fn write_links(f: &mut fmt::Formatter<'_>, links: LinkSelector) -> fmt::Result {
     match links {
-        Links::All => return Ok(()),
-        Links::One { from, to } => write!(f, "{from}-{to}")?,
-        Links::Zones { from, to } => write!(f, "z{}-z{}", from + 1, to + 1)?,
+        LinkSelector::All => return Ok(()),
+        LinkSelector::One { from, to } => write!(f, "{from}-{to}")?,
+        LinkSelector::Zones { from, to } => write!(f, "z{}-z{}", from + 1, to + 1)?,
     }
     f.write_char('.')
 }
@@ -389,7 +389,7 @@ fn write_latency(f: &mut fmt::Formatter<'_>, latency: &Latency) -> fmt::Result {
 fn write_probability(
     f: &mut fmt::Formatter<'_>,
     verb: &str,
-    links: Links,
+    links: LinkSelector,
     probability_ppm: u32,
 ) -> fmt::Result {
     write!(f, "{verb}.")?;

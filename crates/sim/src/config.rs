@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 
-use crate::erased::{Factory, NodeSpec};
 use crate::monitor::Property;
 use crate::network::NetworkConfig;
 use crate::node::DiskConfig;
+use crate::type_erasure::{Factory, NodeSpec};
 
 /// The initial configuration of a run.
 #[derive(Clone)]

@@ -12,9 +12,7 @@
 mod action;
 mod action_syntax;
 mod config;
-mod erased;
 mod hash;
-mod index;
 pub mod linearizability;
 mod monitor;
 mod nemesis;
@@ -25,23 +23,20 @@ mod run;
 mod run_spec;
 mod run_stats;
 mod search;
-mod typed;
+mod step_index;
+mod type_erasure;
+mod typed_view;
 mod world;
 
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
 pub use config::SimConfig;
-pub use erased::{
-    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
-    TypedFactory,
-};
 pub use hash::{KeyedRandom, StableHasher, stable_hash};
-pub use index::{Entries, IndexEntry};
 pub use monitor::{
     Evidence, FnMonitor, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
 };
 pub use nemesis::Nemesis;
 pub use network::{
-    DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, Links,
+    DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, LinkSelector,
     MessageId, NetworkConfig, NetworkPartition,
 };
 pub use node::{ArmedTimer, ClockSkew, DiskConfig, Node, PendingWrite, Status};
@@ -56,5 +51,10 @@ pub use search::{
     Asymmetry, Bounds, Counterexample, DiskModel, Limit, Progress, Search, SearchResult, SearchVerdict,
     StopCondition, Symmetry, SymmetryCounts, count_symmetry_classes,
 };
-pub use typed::{ObserveFn, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld, WithBody};
+pub use step_index::{IndexEntry, StepEntries};
+pub use type_erasure::{
+    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
+    TypedFactory,
+};
+pub use typed_view::{ObserveFn, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld, WithBody};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

@@ -7,7 +7,7 @@ use faultscope_core::NodeId;
 use crate::action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
 use crate::config::SimConfig;
 use crate::hash::KeyedRandom;
-use crate::network::{Latency, LatencyDistribution, Links};
+use crate::network::{Latency, LatencyDistribution, LinkSelector};
 
 /// The configuration of a random fault schedule.
 #[derive(Clone, Debug)]
@@ -313,7 +313,7 @@ impl FaultGenerator<'_> {
 
     fn degrade_links(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
         let parts_ppm = self.in_range(&(10_000..300_000)) as u32;
-        let links = Links::All;
+        let links = LinkSelector::All;
         let set = |probability_ppm| match kind {
             FaultKind::Loss => Action::Loss { links, probability_ppm },
             FaultKind::Duplication => Action::Duplication { links, probability_ppm },
@@ -338,7 +338,7 @@ impl FaultGenerator<'_> {
         let high_us = low_us + self.in_range(&(range_us.end..max_us));
         let distribution = LatencyDistribution::ALL[self.below(LatencyDistribution::ALL.len())];
         if self.try_reserve(FaultKind::Latency, None, at_us, end_us) {
-            let set = |latency| Action::Latency { links: Links::All, latency };
+            let set = |latency| Action::Latency { links: LinkSelector::All, latency };
             self.schedule_fault(
                 at_us,
                 set(Latency { distribution, range_us: low_us..high_us }),
@@ -356,7 +356,7 @@ impl FaultGenerator<'_> {
         let Some(other) = self.choose_node(&others) else { return };
         let (from, to) = if self.below(2) == 0 { (server, other) } else { (other, server) };
         if self.try_reserve(FaultKind::Latency, None, at_us, end_us) {
-            let set = |latency| Action::Latency { links: Links::One { from, to }, latency };
+            let set = |latency| Action::Latency { links: LinkSelector::One { from, to }, latency };
             let baseline = self.config.network.latency.clone();
             self.schedule_fault(at_us, set(Latency::uniform(delay_us..delay_us)), end_us, set(baseline));
         }

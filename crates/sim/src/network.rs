@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 
-use crate::erased::Payload;
 use crate::hash::{KeyedRandom, RandomStream};
+use crate::type_erasure::Payload;
 
 /// Identifies a message by link and sequence number: `n1-n3.7` is the seventh message from n1 to n3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -111,7 +111,7 @@ fn lomax(bits: u64, mean: u64) -> u64 {
 
 /// The links that an action applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Links {
+pub enum LinkSelector {
     /// All links without an override.
     All,
     /// One directed link.
@@ -130,7 +130,7 @@ pub enum Links {
     },
 }
 
-impl Links {
+impl LinkSelector {
     /// Returns the nodes referred to explicitly.
     pub fn nodes(self) -> Vec<NodeId> {
         if let Self::One { from, to } = self { vec![from, to] } else { Vec::new() }

@@ -8,9 +8,9 @@ use faultscope_core::{Environment, NodeId};
 use serde_json::Value;
 
 use crate::action::InboxOrder;
-use crate::erased::{ErasedEffect, ErasedInput, Machine, Payload, TimerSlot};
 use crate::hash::{KeyedRandom, RandomStream};
 use crate::network::{LinkConfig, OutgoingLink, OutgoingLinks};
+use crate::type_erasure::{ErasedEffect, ErasedInput, Machine, Payload, TimerSlot};
 
 /// The lifecycle state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -115,7 +115,7 @@ pub struct PendingWrite {
 
 /// An output held back until a forced write is durable.
 #[derive(Clone)]
-pub(crate) enum Outgoing {
+pub(crate) enum HeldOutput {
     Send { to: NodeId, body: Payload },
     Reply { op: u64, body: Payload },
     Note(Payload),
@@ -210,7 +210,7 @@ pub struct Node {
     pub(crate) is_dequeue_scheduled: bool,
     /// The number of inputs that a slow processor has handled; the counter of its random stream.
     pub(crate) inputs_processed: u64,
-    pub(crate) outbox: VecDeque<(u64, Outgoing)>,
+    pub(crate) outbox: VecDeque<(u64, HeldOutput)>,
     pub(crate) inbox: VecDeque<QueuedInput>,
     /// The priority of queued inputs. Ties are handled in arrival order.
     pub(crate) inbox_order: InboxOrder,
@@ -307,7 +307,7 @@ impl Node {
             + self.timers.len() * size_of::<ArmedTimer>()
             + self.streams.len() * size_of::<LabeledStream>()
             + self.writes.capacity() * size_of::<PendingWrite>()
-            + self.outbox.len() * size_of::<(u64, Outgoing)>()
+            + self.outbox.len() * size_of::<(u64, HeldOutput)>()
             + self.inbox.len() * size_of::<QueuedInput>()
     }
 

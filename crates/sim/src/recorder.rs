@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 
 use faultscope_core::Protocol;
 
-use crate::typed::{TypedStep, TypedWorld};
+use crate::typed_view::{TypedStep, TypedWorld};
 use crate::world::{Step, World};
 
 /// A summary of the steps so far in a run of the protocol `P`. Use `()` for none.

@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
 use crate::config::SimConfig;
-use crate::index::{Entries, Index, IndexEntry};
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
 use crate::recorder::Recorder;
 use crate::run_stats::RunStats;
+use crate::step_index::{IndexEntry, StepEntries, StepIndex};
 use crate::world::{Step, World};
 
 /// The complete simulation state after a step.
@@ -69,7 +69,7 @@ const FREE_INTERVAL: u64 = 16;
 pub struct Run {
     config: Arc<SimConfig>,
     actions: Vec<ScheduledAction>,
-    index: Index,
+    index: StepIndex,
     /// Reference-counted so that branches can share them.
     snapshots: Vec<Arc<SimState>>,
     snapshot_bytes: usize,
@@ -105,7 +105,7 @@ impl Run {
         Self {
             config,
             actions,
-            index: Index::default(),
+            index: StepIndex::default(),
             snapshots: vec![Arc::new(start.clone())],
             snapshot_bytes: 0,
             evicted: Vec::new(),
@@ -140,7 +140,7 @@ impl Run {
     }
 
     /// Returns the step summaries. Step `n` is at index `n - 1`.
-    pub fn index(&self) -> Entries<'_> {
+    pub fn index(&self) -> StepEntries<'_> {
         self.index.entries()
     }
 

@@ -5,7 +5,7 @@
 
 use faultscope_core::NodeId;
 
-use crate::erased::Payload;
+use crate::type_erasure::Payload;
 use crate::world::{Step, StepKind};
 
 /// The length of an availability window, in microseconds.

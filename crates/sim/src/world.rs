@@ -18,13 +18,13 @@ pub(crate) use search_support::MessageDigest;
 
 use crate::action::Action;
 use crate::config::SimConfig;
-use crate::erased::{ErasedEffect, ErasedInput, NodeSpec, Payload, TimerSlot};
 use crate::hash::{KeyedRandom, StableHasher};
 use crate::network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, InFlightMessages, NetworkConfig, NetworkPartition,
     link_stream_id,
 };
-use crate::node::{EffectList, Node, Outgoing, PendingWrite, QueuedInput, Status};
+use crate::node::{EffectList, HeldOutput, Node, PendingWrite, QueuedInput, Status};
+use crate::type_erasure::{ErasedEffect, ErasedInput, NodeSpec, Payload, TimerSlot};
 
 /// The kind of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -858,12 +858,12 @@ impl World {
                     context.write(node, stable, force);
                 }
                 ErasedEffect::Send { to, body } => {
-                    context.emit_or_buffer(node, Outgoing::Send { to, body }, step);
+                    context.emit_or_buffer(node, HeldOutput::Send { to, body }, step);
                 }
                 ErasedEffect::Reply { op, body } => {
-                    context.emit_or_buffer(node, Outgoing::Reply { op, body }, step);
+                    context.emit_or_buffer(node, HeldOutput::Reply { op, body }, step);
                 }
-                ErasedEffect::Note(note) => context.emit_or_buffer(node, Outgoing::Note(note), step),
+                ErasedEffect::Note(note) => context.emit_or_buffer(node, HeldOutput::Note(note), step),
             }
         }
     }
@@ -957,22 +957,22 @@ impl EffectContext<'_> {
         self.schedule(durable_at_us, EventKind::Durable { node: id, incarnation, write });
     }
 
-    fn emit_or_buffer(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
+    fn emit_or_buffer(&mut self, node: &mut Node, outgoing: HeldOutput, step: &mut Step) {
         match node.barrier() {
             Some(barrier) => node.outbox.push_back((barrier, outgoing)),
             None => self.emit(node, outgoing, step),
         }
     }
 
-    fn emit(&mut self, node: &mut Node, outgoing: Outgoing, step: &mut Step) {
+    fn emit(&mut self, node: &mut Node, outgoing: HeldOutput, step: &mut Step) {
         match outgoing {
-            Outgoing::Send { to, body } => self.send(node, to, body, step),
-            Outgoing::Reply { op, body } => {
+            HeldOutput::Send { to, body } => self.send(node, to, body, step),
+            HeldOutput::Reply { op, body } => {
                 let number = self.events.next_sequence;
                 self.replies.insert(number, (node.id, op, body));
                 self.schedule(self.now_us, EventKind::Reply { number });
             }
-            Outgoing::Note(note) => step.notes.push(note),
+            HeldOutput::Note(note) => step.notes.push(note),
         }
     }
 

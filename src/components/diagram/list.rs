@@ -19,7 +19,7 @@ const MAX_NODES: usize = 60;
 const MAX_MESSAGES: usize = 40;
 
 /// A list entry: its Yew key, the item it selects and its label.
-struct Item {
+struct ListEntry {
     key: String,
     selection: Selection,
     label: String,
@@ -52,7 +52,7 @@ pub(crate) fn accessible_list(props: &PanelProps) -> Html {
     }
 }
 
-fn row(item: Item, props: &PanelProps) -> Html {
+fn row(item: ListEntry, props: &PanelProps) -> Html {
     let is_selected = props.selection == item.selection;
     let onclick = {
         let (on_intent, selection) = (props.on_intent.clone(), item.selection);
@@ -71,13 +71,13 @@ fn row(item: Item, props: &PanelProps) -> Html {
 }
 
 /// Returns the entries for the nodes around the selection, and the number omitted.
-fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<Item>, usize) {
+fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListEntry>, usize) {
     let nodes: Vec<&Node> = session.world().nodes().collect();
     let selected = nodes.iter().position(|node| selection == Selection::Node(node.id)).unwrap_or_default();
     let first = selected.saturating_sub(MAX_NODES / 2).min(nodes.len().saturating_sub(MAX_NODES));
     let visible = nodes.iter().skip(first).take(MAX_NODES);
-    let items: Vec<Item> = visible
-        .map(|node| Item {
+    let items: Vec<ListEntry> = visible
+        .map(|node| ListEntry {
             key: node.id.to_string(),
             selection: Selection::Node(node.id),
             label: describe_node(session, node, lang),
@@ -106,12 +106,12 @@ pub(crate) fn describe_node(session: &Session, node: &Node, lang: Lang) -> Strin
     parts.join(strings::LIST_SEPARATOR.get(lang))
 }
 
-fn message_items(session: &Session, lang: Lang) -> (Vec<Item>, usize) {
+fn message_items(session: &Session, lang: Lang) -> (Vec<ListEntry>, usize) {
     let world = session.world();
-    let items: Vec<Item> = world
+    let items: Vec<ListEntry> = world
         .messages_in_flight()
         .take(MAX_MESSAGES)
-        .map(|flight| Item {
+        .map(|flight| ListEntry {
             key: format!("message-{}", flight.id),
             selection: Selection::Message(flight.id),
             label: describe_message(session, flight, lang),

@@ -129,7 +129,7 @@ impl Painter {
         self.context.clear_rect(0.0, 0.0, scene.width, scene.height);
         let mut marks = scene.marks().filter(|mark| mark.style.is_visible()).peekable();
         while let Some(mark) = marks.next() {
-            if let Some(dot) = Dot::from_mark(mark)
+            if let Some(dot) = BatchedDot::from_mark(mark)
                 && marks.peek().is_some_and(|next| dot.batches_with(next, mark))
             {
                 self.context.begin_path();
@@ -174,14 +174,14 @@ impl Painter {
 
     /// Adds a dot to the path as a short, thick line, which is cheaper than an arc or polygon when there are
     /// thousands.
-    fn trace_dot(&self, dot: Dot, shape: &Shape) {
+    fn trace_dot(&self, dot: BatchedDot, shape: &Shape) {
         let (Shape::Circle { center, .. } | Shape::Diamond { center, .. }) = shape else { return };
         let half = dot.half_line();
         self.context.move_to(center.x - half, center.y - half);
         self.context.line_to(center.x + half, center.y + half);
     }
 
-    fn stroke_dots(&mut self, dot: Dot, style: &Style) -> Result<(), JsValue> {
+    fn stroke_dots(&mut self, dot: BatchedDot, style: &Style) -> Result<(), JsValue> {
         let Some(fill) = style.fill else { return Ok(()) };
         self.set_opacity(style.opacity);
         self.set_stroke(fill, dot.line_width());
@@ -429,12 +429,12 @@ impl Painter {
 
 /// A filled disc or diamond that can be batched with others of its size and style.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Dot {
+struct BatchedDot {
     is_round: bool,
     radius: f64,
 }
 
-impl Dot {
+impl BatchedDot {
     /// Returns the dot for an opaque, unstroked and unhatched disc or diamond.
     fn from_mark(mark: &Mark) -> Option<Self> {
         let style = &mark.style;
@@ -525,11 +525,11 @@ mod tests {
             Style::stroke(ColorToken::Dot, 1.0),
         );
         let marks: Vec<&Mark> = scene.marks().collect();
-        let dot = Dot::from_mark(marks[0]).unwrap();
+        let dot = BatchedDot::from_mark(marks[0]).unwrap();
         let batched: Vec<bool> = marks[1..].iter().map(|mark| dot.batches_with(mark, marks[0])).collect();
         assert_eq!(batched, [true, false, false, false, false]);
         // A diamond's radius is half its diagonal.
-        let diamond = Dot::from_mark(marks[4]).unwrap();
+        let diamond = BatchedDot::from_mark(marks[4]).unwrap();
         assert!((diamond.line_width() * std::f64::consts::SQRT_2 / 2.0 - 3.0).abs() < 1e-9);
         assert!((2.0 * diamond.half_line() * std::f64::consts::SQRT_2 - diamond.line_width()).abs() < 1e-9);
     }

@@ -19,20 +19,21 @@ const EDGE_MARGIN_PX: f64 = 8.0;
 
 /// The popover's side relative to the selected item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Side {
+enum PopoverSide {
     Right,
     Left,
     Below,
     Above,
 }
 
-const SIDES: [Side; 4] = [Side::Right, Side::Left, Side::Below, Side::Above];
+const SIDES: [PopoverSide; 4] =
+    [PopoverSide::Right, PopoverSide::Left, PopoverSide::Below, PopoverSide::Above];
 
 /// The popover element and its last placement.
 #[derive(Default)]
 pub(crate) struct Popover {
     pub(crate) node: NodeRef,
-    last_side: Cell<Option<(HitTarget, Side)>>,
+    last_side: Cell<Option<(HitTarget, PopoverSide)>>,
     last_position: RefCell<Option<(HtmlElement, (f64, f64))>>,
 }
 
@@ -102,12 +103,18 @@ fn clearance_around(scene: &Scene, subject: HitTarget) -> Point {
 }
 
 /// Returns the popover's top-left corner for a side, clamped to the diagram.
-fn corner(side: Side, at: Point, clearance: Point, (width, height): (f64, f64), scene: &Scene) -> Point {
+fn corner(
+    side: PopoverSide,
+    at: Point,
+    clearance: Point,
+    (width, height): (f64, f64),
+    scene: &Scene,
+) -> Point {
     let (x, y) = match side {
-        Side::Right => (at.x + clearance.x, at.y - height / 2.0),
-        Side::Left => (at.x - clearance.x - width, at.y - height / 2.0),
-        Side::Below => (at.x - width / 2.0, at.y + clearance.y),
-        Side::Above => (at.x - width / 2.0, at.y - clearance.y - height),
+        PopoverSide::Right => (at.x + clearance.x, at.y - height / 2.0),
+        PopoverSide::Left => (at.x - clearance.x - width, at.y - height / 2.0),
+        PopoverSide::Below => (at.x - width / 2.0, at.y + clearance.y),
+        PopoverSide::Above => (at.x - width / 2.0, at.y - clearance.y - height),
     };
     let clamp = |position: f64, length: f64, extent: f64| {
         position.clamp(EDGE_MARGIN_PX, (extent - EDGE_MARGIN_PX - length).max(EDGE_MARGIN_PX))
@@ -116,7 +123,7 @@ fn corner(side: Side, at: Point, clearance: Point, (width, height): (f64, f64), 
 }
 
 /// Returns whether the popover fits on a side without covering its subject.
-fn fits(side: Side, at: Point, clearance: Point, size: (f64, f64), scene: &Scene) -> bool {
+fn fits(side: PopoverSide, at: Point, clearance: Point, size: (f64, f64), scene: &Scene) -> bool {
     let corner = corner(side, at, clearance, size, scene);
     let card = Rect::new(corner.x, corner.y, size.0, size.1);
     distance(card, at) + 1.0 >= clearance.x.min(clearance.y)
@@ -129,8 +136,14 @@ fn distance(rect: Rect, at: Point) -> f64 {
 }
 
 /// Returns the side that covers the least of other marks or, if none fits, the least of the subject.
-fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: Point, size: (f64, f64)) -> Side {
-    let cost = |side: Side| {
+fn best_side(
+    scene: &Scene,
+    subject: HitTarget,
+    at: Point,
+    clearance: Point,
+    size: (f64, f64),
+) -> PopoverSide {
+    let cost = |side: PopoverSide| {
         let corner = corner(side, at, clearance, size, scene);
         let card = Rect::new(corner.x, corner.y, size.0, size.1);
         let covered: f64 = scene
@@ -146,7 +159,7 @@ fn best_side(scene: &Scene, subject: HitTarget, at: Point, clearance: Point, siz
         covered + shortfall * 10_000.0
     };
     let costs = SIDES.map(|side| (cost(side), side));
-    costs.into_iter().min_by(|a, b| a.0.total_cmp(&b.0)).map_or(Side::Right, |(_, side)| side)
+    costs.into_iter().min_by(|a, b| a.0.total_cmp(&b.0)).map_or(PopoverSide::Right, |(_, side)| side)
 }
 
 fn overlap_area(a: Rect, b: Rect) -> f64 {
@@ -206,7 +219,7 @@ mod tests {
     fn side_stops_fitting_near_edge() {
         let scene = node_at(Point::new(380.0, 260.0));
         let clearance = Point::new(64.0, 64.0);
-        assert!(fits(Side::Right, Point::new(480.0, 260.0), clearance, CARD, &scene));
-        assert!(!fits(Side::Right, Point::new(700.0, 260.0), clearance, CARD, &scene));
+        assert!(fits(PopoverSide::Right, Point::new(480.0, 260.0), clearance, CARD, &scene));
+        assert!(!fits(PopoverSide::Right, Point::new(700.0, 260.0), clearance, CARD, &scene));
     }
 }

@@ -60,19 +60,19 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
         nodes.map(|node| (node.id, session.node_name(node.id, props.lang))).collect();
     let segments = split_segments(&props.text, terms, &names, is_node);
     let text_at = |index: usize| match segments.get(index) {
-        Some(Segment::Plain(text)) => split_affixes(text),
+        Some(TextSegment::Plain(text)) => split_affixes(text),
         _ => ["", "", ""],
     };
-    let segment = |(index, segment): (usize, &Segment<'_>)| {
+    let segment = |(index, segment): (usize, &TextSegment<'_>)| {
         let button = match *segment {
-            Segment::Plain(text) => {
+            TextSegment::Plain(text) => {
                 let [before, _, after] = split_affixes(text);
                 let from = if index == 0 { 0 } else { before.len() };
                 let until = text.len() - if index + 1 == segments.len() { 0 } else { after.len() };
                 return html! { { text[from..until].to_owned() } };
             }
-            Segment::Node(node, word) => term_button(word, "reference", Highlight::Node(node), None),
-            Segment::Term(index, word) => {
+            TextSegment::Node(node, word) => term_button(word, "reference", Highlight::Node(node), None),
+            TextSegment::Term(index, word) => {
                 let highlight =
                     terms.get(index).and_then(|term| term.sign).map_or(Highlight::Nothing, Highlight::Symbol);
                 term_button(word, "reference term", highlight, Some(index))
@@ -94,7 +94,7 @@ pub(super) fn AnnotatedText(props: &AnnotatedTextProps) -> Html {
 
 /// A span of annotated text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Segment<'a> {
+enum TextSegment<'a> {
     Plain(&'a str),
     /// The name of a node.
     Node(NodeId, &'a str),
@@ -119,7 +119,7 @@ fn split_segments<'a>(
     terms: &[GlossaryEntry],
     names: &[(NodeId, String)],
     is_node: impl Fn(NodeId) -> bool,
-) -> Vec<Segment<'a>> {
+) -> Vec<TextSegment<'a>> {
     let mut segments = Vec::new();
     let mut explained: Vec<usize> = Vec::new();
     let (mut plain_start, mut offset) = (0, 0);
@@ -134,11 +134,12 @@ fn split_segments<'a>(
             !explained.contains(index) && node.is_none_or(|(_, name)| name.len() <= word.len())
         });
         explained.extend(term.map(|(index, _)| index));
-        let found = term.map(|(index, word)| (Segment::Term(index, word), word.len()));
-        let found = found.or(node.map(|(node, word)| (Segment::Node(node, word), word.len())));
+        let found = term.map(|(index, word)| (TextSegment::Term(index, word), word.len()));
+        let found = found.or(node.map(|(node, word)| (TextSegment::Node(node, word), word.len())));
         match found {
             Some((segment, length)) => {
-                segments.extend((plain_start < offset).then(|| Segment::Plain(&text[plain_start..offset])));
+                segments
+                    .extend((plain_start < offset).then(|| TextSegment::Plain(&text[plain_start..offset])));
                 segments.push(segment);
                 offset += length;
                 plain_start = offset;
@@ -146,7 +147,7 @@ fn split_segments<'a>(
             None => offset += ch.len_utf8(),
         }
     }
-    segments.extend((plain_start < offset).then(|| Segment::Plain(&text[plain_start..])));
+    segments.extend((plain_start < offset).then(|| TextSegment::Plain(&text[plain_start..])));
     segments
 }
 
@@ -190,10 +191,10 @@ mod tests {
 
     fn annotate(text: &str) -> Vec<String> {
         let is_node = |node: NodeId| node.number() <= 3;
-        let segment = |segment: &Segment<'_>| match segment {
-            Segment::Plain(text) => (*text).to_owned(),
-            Segment::Node(_, word) => format!("[{word}]"),
-            Segment::Term(index, word) => format!("<{index} {word}>"),
+        let segment = |segment: &TextSegment<'_>| match segment {
+            TextSegment::Plain(text) => (*text).to_owned(),
+            TextSegment::Node(_, word) => format!("[{word}]"),
+            TextSegment::Term(index, word) => format!("<{index} {word}>"),
         };
         split_segments(text, TERMS, &[(NodeId::server(2), "Bank A".to_owned())], is_node)
             .iter()

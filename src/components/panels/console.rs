@@ -1,7 +1,7 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
 use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::console::{Gauge, OnCallLogEntry};
+use faultscope_framework::lab::on_call_console::{MetricReading, OnCallLogEntry};
 use faultscope_framework::lab::units::format_time;
 use yew::prelude::*;
 
@@ -22,7 +22,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let session = props.handle.read();
     let Some(console) = session.variant().console(session.world(), lang) else { return html! {} };
     let now_us = session.now_us();
-    let gauge = |gauge: &Gauge| {
+    let gauge = |gauge: &MetricReading| {
         let ago = strings::CONSOLE_AGO
             .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
         html! {

@@ -6,11 +6,11 @@ use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::render::export::AnimationOptions;
-use faultscope_framework::render::spacetime::Window;
+use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
-use faultscope_framework::run::span::Span;
+use faultscope_framework::run::step_range::StepRange;
 use faultscope_scene::Theme;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
@@ -106,7 +106,7 @@ struct ExportOutput {
 /// The time window, language and theme of an export.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct ExportOptions {
-    window: Window,
+    window: TimeWindow,
     lang: Lang,
     theme: Theme,
 }
@@ -140,7 +140,7 @@ fn generate(session: &Session, export: ExportFormat, options: ExportOptions) -> 
         ExportFormat::History => write_to_string(|out| export::history(session, session.len(), out))?,
         ExportFormat::Shiviz => write_to_string(|out| export::shiviz(session, session.len(), lang, out))?,
         ExportFormat::Mermaid => write_to_string(|out| {
-            let span = Span::from_times(session, window.from_us, window.until_us);
+            let span = StepRange::from_times(session, window.from_us, window.until_us);
             let written = export::mermaid(session, span, lang, out)?;
             warning = (written < span.last).then(|| export::mermaid_ending(written, span.last, lang));
             Ok(())
@@ -162,20 +162,20 @@ fn write_to_string(write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>) -> 
 }
 
 /// Parses two times in milliseconds. Returns `None` unless both are valid and increasing.
-fn parse_window(from_ms: &str, until_ms: &str) -> Option<Window> {
+fn parse_window(from_ms: &str, until_ms: &str) -> Option<TimeWindow> {
     let micros = |text: &str| -> Option<u64> {
         let ms: f64 = text.trim().parse().ok()?;
         ((0.0..=1e12).contains(&ms)).then_some((ms * 1000.0).round() as u64)
     };
     let (from_us, until_us) = (micros(from_ms)?, micros(until_ms)?);
-    (from_us < until_us).then_some(Window { from_us, until_us })
+    (from_us < until_us).then_some(TimeWindow { from_us, until_us })
 }
 
 /// The list of exports and the fields for their time window.
 #[component]
 pub(super) fn Downloads(props: &PanelProps) -> Html {
     let lang = props.lang;
-    let default_window = Window::around_cursor(&props.handle.read());
+    let default_window = TimeWindow::around_cursor(&props.handle.read());
     let from = use_state(|| format_scaled(default_window.from_us, 3));
     let until = use_state(|| format_scaled(default_window.until_us, 3));
     let error_text = use_state(|| None::<String>);
@@ -263,10 +263,10 @@ fn download_lesson(props: &LessonDownloadsProps, extension: &str) -> Result<(), 
 fn download(
     session: &Session,
     export: ExportFormat,
-    window: Option<Window>,
+    window: Option<TimeWindow>,
     lang: Lang,
 ) -> Result<(), String> {
-    let window = window.unwrap_or_else(|| Window::around_cursor(session));
+    let window = window.unwrap_or_else(|| TimeWindow::around_cursor(session));
     let theme = preferences::resolve_theme(preferences::theme());
     let output = generate(session, export, ExportOptions { window, lang, theme })?;
     let (_, _, media_type) = export.file_info();
@@ -278,7 +278,7 @@ fn download(
 /// Rasterises the diagram asynchronously and downloads it.
 fn download_png(session: &Session, lang: Lang, error_text: UseStateSetter<Option<String>>) {
     let options = ExportOptions {
-        window: Window::around_cursor(session),
+        window: TimeWindow::around_cursor(session),
         lang,
         theme: preferences::resolve_theme(preferences::theme()),
     };
@@ -342,8 +342,8 @@ mod tests {
 
     #[test]
     fn window_requires_valid_increasing_times() {
-        assert_eq!(parse_window("0", "1.5"), Some(Window { from_us: 0, until_us: 1_500 }));
-        assert_eq!(parse_window(" 12 ", "13"), Some(Window { from_us: 12_000, until_us: 13_000 }));
+        assert_eq!(parse_window("0", "1.5"), Some(TimeWindow { from_us: 0, until_us: 1_500 }));
+        assert_eq!(parse_window(" 12 ", "13"), Some(TimeWindow { from_us: 12_000, until_us: 13_000 }));
         for (from, until) in
             [("", "1"), ("2", "1"), ("1", "1"), ("-1", "3"), ("x", "3"), ("0", "1e300"), ("NaN", "4")]
         {
@@ -360,7 +360,7 @@ mod tests {
         for lab in LABS {
             let text = format!("{}:{};r1;s7;t40", lab.id, lab.variants[0].info().id);
             let session = faultscope_labs::open(&text).unwrap();
-            let window = Window::around_cursor(&session);
+            let window = TimeWindow::around_cursor(&session);
             for export in ExportFormat::ALL {
                 let output =
                     generate(&session, export, ExportOptions { window, lang: Lang::En, theme: Theme::Light })

@@ -29,7 +29,7 @@ const CHART_MARGIN: f64 = 48.0;
 
 /// The progress of an experiment.
 #[derive(Clone, Debug, Default, PartialEq)]
-enum Status {
+enum ExperimentStatus {
     /// Not started.
     #[default]
     Ready,
@@ -41,7 +41,7 @@ enum Status {
     Done {
         completed: u64,
         total: u64,
-        results: Results,
+        results: ExperimentResults,
     },
     /// Failed with this message.
     Failed(String),
@@ -49,7 +49,7 @@ enum Status {
 
 /// A signal from the UI to the task that drives an experiment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Control {
+enum TaskSignal {
     Continue,
     /// Stop and show the partial results.
     Stop,
@@ -59,7 +59,7 @@ enum Control {
 
 /// The table and chart of an experiment.
 #[derive(Clone, Debug, Default, PartialEq)]
-struct Results {
+struct ExperimentResults {
     rows: Vec<Vec<String>>,
     chart: AttrValue,
     /// A caveat about aborted trials. Empty if all trials finished.
@@ -68,13 +68,13 @@ struct Results {
 
 /// The values of the experiment form.
 #[derive(Clone, Debug, PartialEq)]
-struct Form {
+struct ExperimentForm {
     settings: Settings,
     trials: String,
     seed: String,
 }
 
-impl Form {
+impl ExperimentForm {
     fn new(experiment: &Experiment) -> Self {
         Self {
             settings: Settings::defaults(&(experiment.settings)()),
@@ -155,24 +155,24 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
     let (lab, lang) = (props.lab, props.lang);
     let chosen = use_state(|| props.initial_index.min(props.experiments.len() - 1));
     let experiment = props.experiments[*chosen];
-    let form = use_state(|| Form::new(experiment));
-    let status = use_state(Status::default);
-    let control = use_mut_ref(|| Rc::new(Cell::new(Control::Continue)));
+    let form = use_state(|| ExperimentForm::new(experiment));
+    let status = use_state(ExperimentStatus::default);
+    let control = use_mut_ref(|| Rc::new(Cell::new(TaskSignal::Continue)));
     {
         // Cancel the experiment when the sheet closes.
         let control = control.clone();
-        use_effect_with((), move |()| move || control.borrow().set(Control::Cancel));
+        use_effect_with((), move |()| move || control.borrow().set(TaskSignal::Cancel));
     }
     let choose = {
         let (chosen, form, status, control, experiments) =
             (chosen.setter(), form.setter(), status.setter(), control.clone(), props.experiments);
         Callback::from(move |event: Event| {
             let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize;
-            control.borrow().set(Control::Cancel);
+            control.borrow().set(TaskSignal::Cancel);
             let index = index.min(experiments.len() - 1);
             chosen.set(index);
-            form.set(Form::new(experiments[index]));
-            status.set(Status::Ready);
+            form.set(ExperimentForm::new(experiments[index]));
+            status.set(ExperimentStatus::Ready);
         })
     };
     let start = {
@@ -180,16 +180,16 @@ fn ExperimentRunner(props: &ExperimentRunnerProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             let request = match form.open_request(lab, experiment, lang) {
                 Ok(request) => request,
-                Err(reason) => return status.set(Status::Failed(reason)),
+                Err(reason) => return status.set(ExperimentStatus::Failed(reason)),
             };
-            let stop = Rc::new(Cell::new(Control::Continue));
-            control.replace(stop.clone()).set(Control::Cancel);
-            status.set(Status::Running { completed: 0, total: 1 });
+            let stop = Rc::new(Cell::new(TaskSignal::Continue));
+            control.replace(stop.clone()).set(TaskSignal::Cancel);
+            status.set(ExperimentStatus::Running { completed: 0, total: 1 });
             spawn_local(run_experiment(request, lang, stop, status.clone()));
         })
     };
-    let stop = Callback::from(move |_: MouseEvent| control.borrow().set(Control::Stop));
-    let is_running = matches!(*status, Status::Running { .. });
+    let stop = Callback::from(move |_: MouseEvent| control.borrow().set(TaskSignal::Stop));
+    let is_running = matches!(*status, ExperimentStatus::Running { .. });
     html! {
         <>
             { experiment_select(props.experiments, *chosen, choose, lang) }
@@ -228,7 +228,7 @@ fn experiment_select(
     }
 }
 
-fn fields(experiment: &'static Experiment, form: &UseStateHandle<Form>, lang: Lang) -> Html {
+fn fields(experiment: &'static Experiment, form: &UseStateHandle<ExperimentForm>, lang: Lang) -> Html {
     let set = {
         let form = form.clone();
         Callback::from(move |(key, text): (&'static str, String)| {
@@ -264,8 +264,8 @@ fn number_field(
     id: &'static str,
     title: &'static str,
     value: &str,
-    form: &UseStateHandle<Form>,
-    update: fn(&mut Form, String),
+    form: &UseStateHandle<ExperimentForm>,
+    update: fn(&mut ExperimentForm, String),
 ) -> Html {
     let form = form.clone();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -281,17 +281,17 @@ fn number_field(
     }
 }
 
-fn render_status(status: &Status, lang: Lang) -> Html {
+fn render_status(status: &ExperimentStatus, lang: Lang) -> Html {
     match status {
-        Status::Ready => Html::default(),
-        Status::Running { completed, total } => html! {
+        ExperimentStatus::Ready => Html::default(),
+        ExperimentStatus::Running { completed, total } => html! {
             <>
                 <progress aria-label={strings::MEASURING.get(lang)} value={completed.to_string()} max={total.to_string()} />
                 <p>{ progress_label(*completed, *total, lang) }</p>
             </>
         },
-        Status::Failed(reason) => html! { <p class="error-text" role="alert">{ reason }</p> },
-        Status::Done { completed, total, results } => html! {
+        ExperimentStatus::Failed(reason) => html! { <p class="error-text" role="alert">{ reason }</p> },
+        ExperimentStatus::Done { completed, total, results } => html! {
             <>
                 <p>{ progress_label(*completed, *total, lang) }</p>
                 <figure class="chart">{ Html::from_html_unchecked(results.chart.clone()) }</figure>
@@ -329,49 +329,49 @@ fn table(rows: &[Vec<String>]) -> Html {
 async fn run_experiment(
     request: Request,
     lang: Lang,
-    control: Rc<Cell<Control>>,
-    status: UseStateSetter<Status>,
+    control: Rc<Cell<TaskSignal>>,
+    status: UseStateSetter<ExperimentStatus>,
 ) {
     let result = run_batches(&request, lang, &control, &status).await;
-    if control.get() != Control::Cancel {
-        status.set(result.unwrap_or_else(Status::Failed));
+    if control.get() != TaskSignal::Cancel {
+        status.set(result.unwrap_or_else(ExperimentStatus::Failed));
     }
 }
 
 async fn run_batches(
     request: &Request,
     lang: Lang,
-    control: &Cell<Control>,
-    status: &UseStateSetter<Status>,
-) -> Result<Status, String> {
+    control: &Cell<TaskSignal>,
+    status: &UseStateSetter<ExperimentStatus>,
+) -> Result<ExperimentStatus, String> {
     let mut response = send_request(request).await?;
     let mut batch_size = 1_u64;
-    while response["played"] != response["of"] && control.get() == Control::Continue {
+    while response["played"] != response["of"] && control.get() == TaskSignal::Continue {
         let start_ms = now_ms();
         response = send_request(&Request::RunExperiment { trials: batch_size }).await?;
         let elapsed_ms = now_ms() - start_ms;
         batch_size =
             if elapsed_ms < BATCH_MS { (batch_size * 2).min(100_000) } else { (batch_size / 2).max(1) };
-        if control.get() == Control::Continue {
+        if control.get() == TaskSignal::Continue {
             let (completed, total) = parse_progress(&response);
-            status.set(Status::Running { completed, total });
+            status.set(ExperimentStatus::Running { completed, total });
         }
     }
     let (completed, total) = parse_progress(&response);
     let results = send_request(&Request::ExperimentResult { lang, width_px: chart_width() }).await?;
-    Ok(Status::Done { completed, total, results: parse_results(&results) })
+    Ok(ExperimentStatus::Done { completed, total, results: parse_results(&results) })
 }
 
 fn parse_progress(response: &Value) -> (u64, u64) {
     (response["played"].as_u64().unwrap_or_default(), response["of"].as_u64().unwrap_or_default())
 }
 
-fn parse_results(results: &Value) -> Results {
+fn parse_results(results: &Value) -> ExperimentResults {
     let row = |row: &Value| -> Vec<String> {
         let cells = row.as_array().map(Vec::as_slice).unwrap_or_default();
         cells.iter().map(|cell| cell.as_str().unwrap_or_default().to_owned()).collect()
     };
-    Results {
+    ExperimentResults {
         rows: results["rows"].as_array().map(|rows| rows.iter().map(row).collect()).unwrap_or_default(),
         chart: results["chart"].as_str().unwrap_or_default().to_owned().into(),
         remark: results["remark"].as_str().unwrap_or_default().to_owned().into(),
@@ -394,13 +394,13 @@ mod tests {
     #[test]
     fn worker_accepts_request_of_every_form() {
         for (lab, experiment) in experiments() {
-            let form = Form { trials: " 2".to_owned(), ..Form::new(experiment) };
+            let form = ExperimentForm { trials: " 2".to_owned(), ..ExperimentForm::new(experiment) };
             let response = crate::worker::handlers::handle_request(
                 form.open_request(lab.id, experiment, Lang::Zh).unwrap(),
             )
             .unwrap();
             assert!(response.starts_with('{'), "{response}");
-            let empty = Form { trials: String::new(), ..form };
+            let empty = ExperimentForm { trials: String::new(), ..form };
             assert!(empty.open_request(lab.id, experiment, Lang::En).is_err());
         }
     }

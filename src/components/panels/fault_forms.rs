@@ -5,7 +5,7 @@ use faultscope_core::collections::sort;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::session::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults, Session};
-use faultscope_sim::{Action, FaultKind, Latency, LatencyDistribution, Links, NodeAction, World};
+use faultscope_sim::{Action, FaultKind, Latency, LatencyDistribution, LinkSelector, NodeAction, World};
 
 use crate::strings;
 
@@ -47,7 +47,7 @@ pub(super) fn zone_name(zone: u16) -> String {
 
 /// The magnitude that a fault takes, with its default input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Amount {
+pub(super) enum FaultMagnitude {
     None,
     /// A range in milliseconds.
     Range(&'static str, &'static str),
@@ -57,7 +57,7 @@ pub(super) enum Amount {
     Percent(&'static str),
 }
 
-impl Amount {
+impl FaultMagnitude {
     /// Returns the initial content of the input fields.
     pub(super) fn defaults(self) -> [String; 2] {
         let (first, second) = match self {
@@ -100,13 +100,13 @@ impl NodeFault {
     ];
 
     /// Returns the magnitude that this fault takes.
-    pub(super) fn amount(self) -> Amount {
+    pub(super) fn amount(self) -> FaultMagnitude {
         match self {
-            Self::SlowDisk => Amount::Range("100", "200"),
-            Self::SlowProcessor => Amount::Range("10", "20"),
-            Self::ClockOffset | Self::ClockJump => Amount::Millis("500"),
-            Self::ClockDrift => Amount::Percent("20"),
-            _ => Amount::None,
+            Self::SlowDisk => FaultMagnitude::Range("100", "200"),
+            Self::SlowProcessor => FaultMagnitude::Range("10", "20"),
+            Self::ClockOffset | Self::ClockJump => FaultMagnitude::Millis("500"),
+            Self::ClockDrift => FaultMagnitude::Percent("20"),
+            _ => FaultMagnitude::None,
         }
     }
 
@@ -170,15 +170,15 @@ impl LinkFault {
     ];
 
     /// Returns the magnitude that this fault takes.
-    pub(super) fn amount(self) -> Amount {
+    pub(super) fn amount(self) -> FaultMagnitude {
         match self {
-            Self::Latency(_) => Amount::Range("50", "100"),
-            Self::Loss | Self::Duplication | Self::Reordering => Amount::Percent("20"),
+            Self::Latency(_) => FaultMagnitude::Range("50", "100"),
+            Self::Loss | Self::Duplication | Self::Reordering => FaultMagnitude::Percent("20"),
         }
     }
 
     /// Builds the action, or returns `None` if the input is invalid.
-    pub(super) fn action(self, links: Links, inputs: &[String; 2]) -> Option<Action> {
+    pub(super) fn action(self, links: LinkSelector, inputs: &[String; 2]) -> Option<Action> {
         let ppm = || parse_scaled(&inputs[0], 4).and_then(|ppm| u32::try_from(ppm).ok());
         Some(match self {
             Self::Latency(distribution) => {
@@ -194,20 +194,22 @@ impl LinkFault {
 
 /// Returns the links between two distinct nodes or two zones, or all links if neither end is given. Other
 /// combinations give `None`.
-pub(super) fn links_between(from: Option<FaultTarget>, to: Option<FaultTarget>) -> Option<Links> {
+pub(super) fn links_between(from: Option<FaultTarget>, to: Option<FaultTarget>) -> Option<LinkSelector> {
     match (from, to) {
-        (None, None) => Some(Links::All),
+        (None, None) => Some(LinkSelector::All),
         (Some(FaultTarget::Node(from)), Some(FaultTarget::Node(to))) if from != to => {
-            Some(Links::One { from, to })
+            Some(LinkSelector::One { from, to })
         }
-        (Some(FaultTarget::Zone(from)), Some(FaultTarget::Zone(to))) => Some(Links::Zones { from, to }),
+        (Some(FaultTarget::Zone(from)), Some(FaultTarget::Zone(to))) => {
+            Some(LinkSelector::Zones { from, to })
+        }
         _ => None,
     }
 }
 
 /// A node's side of a partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Side {
+pub(super) enum PartitionSide {
     /// Unaffected by the partition.
     #[default]
     Neither,
@@ -215,7 +217,7 @@ pub(super) enum Side {
     B,
 }
 
-impl Side {
+impl PartitionSide {
     /// Returns the next side, wrapping around.
     pub(super) fn next(self) -> Self {
         match self {
@@ -228,9 +230,11 @@ impl Side {
 
 /// Builds a partition between two non-empty sides. The second is left implicit if it contains all other
 /// nodes.
-pub(super) fn partition(sides: &[(NodeId, Side)], one_way: bool) -> Option<Action> {
-    let members = |group: Side| sides.iter().filter(move |(_, side)| *side == group).map(|(node, _)| *node);
-    let (from, mut to): (Vec<NodeId>, Vec<NodeId>) = (members(Side::A).collect(), members(Side::B).collect());
+pub(super) fn partition(sides: &[(NodeId, PartitionSide)], one_way: bool) -> Option<Action> {
+    let members =
+        |group: PartitionSide| sides.iter().filter(move |(_, side)| *side == group).map(|(node, _)| *node);
+    let (from, mut to): (Vec<NodeId>, Vec<NodeId>) =
+        (members(PartitionSide::A).collect(), members(PartitionSide::B).collect());
     if from.is_empty() || to.is_empty() {
         return None;
     }
@@ -315,7 +319,7 @@ mod tests {
             }
         }
         for (fault, _) in LinkFault::ALL {
-            let action = fault.action(Links::All, &fault.amount().defaults()).and_then(validate);
+            let action = fault.action(LinkSelector::All, &fault.amount().defaults()).and_then(validate);
             assert!(action.is_some(), "{fault:?}");
         }
     }
@@ -332,7 +336,7 @@ mod tests {
             NodeFault::ClockDrift.action(FaultTarget::Node(N1), &form_inputs("−10", "")),
             "clock.n1.0.-100000",
         );
-        assert_action(LinkFault::Loss.action(Links::All, &form_inputs("2,5", "")), "loss.25000");
+        assert_action(LinkFault::Loss.action(LinkSelector::All, &form_inputs("2,5", "")), "loss.25000");
         let heavy = LinkFault::Latency(LatencyDistribution::HeavyTailed);
         let across = links_between(Some(FaultTarget::Zone(0)), Some(FaultTarget::Zone(1))).unwrap();
         assert_action(heavy.action(across, &form_inputs("40", "55")), "latency.z1-z2.heavy.40000-55000");
@@ -342,7 +346,10 @@ mod tests {
     fn invalid_input_yields_no_action() {
         assert_eq!(NodeFault::SlowDisk.action(FaultTarget::Node(N1), &form_inputs("20", "10")), None);
         assert_eq!(NodeFault::ClockJump.action(FaultTarget::Node(N1), &form_inputs("soon", "")), None);
-        assert_eq!(LinkFault::Loss.action(Links::All, &form_inputs("101", "")).and_then(validate), None);
+        assert_eq!(
+            LinkFault::Loss.action(LinkSelector::All, &form_inputs("101", "")).and_then(validate),
+            None
+        );
         assert_eq!(links_between(Some(FaultTarget::Node(N1)), None), None);
         assert_eq!(links_between(Some(FaultTarget::Node(N1)), Some(FaultTarget::Zone(0))), None);
         assert_eq!(links_between(Some(FaultTarget::Node(N1)), Some(FaultTarget::Node(N1))), None);
@@ -369,20 +376,29 @@ mod tests {
 
     #[test]
     fn partition_omits_complementary_side() {
-        let sides = |sides: [Side; 3]| {
+        let sides = |sides: [PartitionSide; 3]| {
             sides
                 .into_iter()
                 .enumerate()
                 .map(|(index, side)| (NodeId::server(index as u16 + 1), side))
                 .collect::<Vec<_>>()
         };
-        assert_action(partition(&sides([Side::A, Side::B, Side::Neither]), false), "cut.n1.n2");
-        assert_action(partition(&sides([Side::A, Side::B, Side::B]), true), "oneway.n1");
-        assert_eq!(partition(&sides([Side::A, Side::Neither, Side::Neither]), false), None);
-        let mut side = Side::Neither;
+        assert_action(
+            partition(&sides([PartitionSide::A, PartitionSide::B, PartitionSide::Neither]), false),
+            "cut.n1.n2",
+        );
+        assert_action(
+            partition(&sides([PartitionSide::A, PartitionSide::B, PartitionSide::B]), true),
+            "oneway.n1",
+        );
+        assert_eq!(
+            partition(&sides([PartitionSide::A, PartitionSide::Neither, PartitionSide::Neither]), false),
+            None
+        );
+        let mut side = PartitionSide::Neither;
         for _ in 0..3 {
             side = side.next();
         }
-        assert_eq!(side, Side::Neither);
+        assert_eq!(side, PartitionSide::Neither);
     }
 }

@@ -11,8 +11,8 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::action_list::ActionList;
 use super::fault_forms::{
-    Amount, FaultTarget, LinkFault, NodeFault, Side, links_between, parse_random_faults, partition,
-    unassumed_fault, validate,
+    FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, links_between, parse_random_faults,
+    partition, unassumed_fault, validate,
 };
 use super::sheet::Sheet;
 use crate::components::icons::{Icon, icon};
@@ -151,26 +151,26 @@ fn PartitionForm(props: &FormProps) -> Html {
     let lang = props.lang;
     let session = props.handle.read();
     let nodes: Vec<NodeId> = session.world().nodes().map(|node| node.id).collect();
-    let sides = use_state(|| vec![Side::default(); props.node_count]);
+    let sides = use_state(|| vec![PartitionSide::default(); props.node_count]);
     let one_way = use_state(|| false);
-    let assignments: Vec<(NodeId, Side)> = nodes
+    let assignments: Vec<(NodeId, PartitionSide)> = nodes
         .iter()
-        .zip(sides.iter().chain(std::iter::repeat(&Side::Neither)))
+        .zip(sides.iter().chain(std::iter::repeat(&PartitionSide::Neither)))
         .map(|(node, side)| (*node, *side))
         .collect();
     let action = partition(&assignments, *one_way).and_then(validate);
-    let side_button = |(index, (node, side)): (usize, &(NodeId, Side))| {
+    let side_button = |(index, (node, side)): (usize, &(NodeId, PartitionSide))| {
         let (sides, side) = (sides.clone(), *side);
         let onclick = Callback::from(move |_: MouseEvent| {
             let mut changed = (*sides).clone();
-            changed.resize(changed.len().max(index + 1), Side::default());
+            changed.resize(changed.len().max(index + 1), PartitionSide::default());
             changed[index] = changed[index].next();
             sides.set(changed);
         });
         let (class, label) = match side {
-            Side::Neither => ("neither", strings::NO_SIDE),
-            Side::A => ("one", strings::SIDE_A),
-            Side::B => ("other", strings::SIDE_B),
+            PartitionSide::Neither => ("neither", strings::NO_SIDE),
+            PartitionSide::A => ("one", strings::SIDE_A),
+            PartitionSide::B => ("other", strings::SIDE_B),
         };
         let name = session.node_name(*node, lang);
         html! {
@@ -304,7 +304,7 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
 }
 
 /// Renders the input fields for a fault's magnitude.
-fn amount_fields(amount: Amount, inputs: &UseStateHandle<[String; 2]>, lang: Lang) -> Html {
+fn amount_fields(amount: FaultMagnitude, inputs: &UseStateHandle<[String; 2]>, lang: Lang) -> Html {
     let field = |index: usize, label: LocalizedText| {
         let (inputs, current) = (inputs.clone(), inputs[index].clone());
         let oninput = Callback::from(move |event: InputEvent| {
@@ -317,16 +317,16 @@ fn amount_fields(amount: Amount, inputs: &UseStateHandle<[String; 2]>, lang: Lan
         }
     };
     match amount {
-        Amount::None => Html::default(),
-        Amount::Range(..) => html! {
+        FaultMagnitude::None => Html::default(),
+        FaultMagnitude::Range(..) => html! {
             <div class="control">
                 { field(0, strings::AT_LEAST) }<span class="unit">{ "–" }</span>{ field(1, strings::UP_TO) }<span class="unit">{ "ms" }</span>
             </div>
         },
-        Amount::Millis(_) => {
+        FaultMagnitude::Millis(_) => {
             html! { <div class="control">{ field(0, strings::AMOUNT) }<span class="unit">{ "ms" }</span></div> }
         }
-        Amount::Percent(_) => {
+        FaultMagnitude::Percent(_) => {
             html! { <div class="control">{ field(0, strings::AMOUNT) }<span class="unit">{ "%" }</span></div> }
         }
     }

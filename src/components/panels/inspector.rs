@@ -5,7 +5,7 @@ use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::units::{format_thousands, format_time};
-use faultscope_framework::run::session::{Breakpoint, Inspection, Session};
+use faultscope_framework::run::session::{Breakpoint, NodeInspection, Session};
 use faultscope_scene::ColorToken;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
@@ -123,7 +123,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 }
 
 /// Renders buttons that seek to the node's latest, previous and next steps.
-fn step_navigation(inspection: &Inspection, props: &PanelProps) -> Html {
+fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
     let lang = props.lang;
     let (id, step) = (inspection.node, inspection.changed_at);
     let node = props.handle.read().node_name(id, lang);

@@ -1,6 +1,6 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
-use faultscope_framework::lab::appearance::Cell;
+use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
 use yew::prelude::*;
 
@@ -55,7 +55,7 @@ fn server_row(row: &LogRow, table: &LogTable, props: &PanelProps) -> Html {
 
 fn entry_cell(
     index: u64,
-    cell: Option<&Cell>,
+    cell: Option<&LogCell>,
     commit_boundary: bool,
     lang: faultscope_framework::lab::i18n::Lang,
 ) -> Html {

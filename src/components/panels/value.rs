@@ -94,15 +94,15 @@ fn format_scalar(value: &Value, lang: Lang) -> String {
 
 /// The status of an array item in a diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Change {
+enum ItemDiff {
     Unchanged,
     Added,
     Removed,
 }
 
 /// Diffs two arrays, treating their common prefix and suffix as unchanged.
-fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(Change, &'a Value)> {
-    let Some(old) = old else { return items.iter().map(|item| (Change::Unchanged, item)).collect() };
+fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(ItemDiff, &'a Value)> {
+    let Some(old) = old else { return items.iter().map(|item| (ItemDiff::Unchanged, item)).collect() };
     let prefix = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
     let (new_rest, old_rest) = (&items[prefix..], &old[prefix..]);
     let suffix_len = new_rest
@@ -113,10 +113,10 @@ fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(Chang
         .count();
     let (added, kept) = new_rest.split_at(new_rest.len() - suffix_len);
     let removed = &old_rest[..old_rest.len() - suffix_len];
-    let tag = |change: Change| move |item: &'a Value| (change, item);
-    let prefix = items[..prefix].iter().map(tag(Change::Unchanged));
-    let changed = removed.iter().map(tag(Change::Removed)).chain(added.iter().map(tag(Change::Added)));
-    prefix.chain(changed).chain(kept.iter().map(tag(Change::Unchanged))).collect()
+    let tag = |change: ItemDiff| move |item: &'a Value| (change, item);
+    let prefix = items[..prefix].iter().map(tag(ItemDiff::Unchanged));
+    let changed = removed.iter().map(tag(ItemDiff::Removed)).chain(added.iter().map(tag(ItemDiff::Added)));
+    prefix.chain(changed).chain(kept.iter().map(tag(ItemDiff::Unchanged))).collect()
 }
 
 fn render_array(items: &[Value], old: Option<&Vec<Value>>, lang: Lang) -> Html {
@@ -124,17 +124,17 @@ fn render_array(items: &[Value], old: Option<&Vec<Value>>, lang: Lang) -> Html {
     let items = diff_items(items, old);
     let class = if has_objects { "lines" } else { "cells" };
     // The newest items are last, so keep the tail and all changes visible.
-    let changed = items.iter().position(|(change, _)| *change != Change::Unchanged).unwrap_or(items.len());
+    let changed = items.iter().position(|(change, _)| *change != ItemDiff::Unchanged).unwrap_or(items.len());
     let hidden = items.len().saturating_sub(VISIBLE_ITEMS).min(changed);
     let (first, last) = items.split_at(hidden);
-    let render_item = |(change, item): &(Change, &Value)| {
+    let render_item = |(change, item): &(ItemDiff, &Value)| {
         let content = if has_objects { render(item, lang) } else { render_cell(item, lang) };
         match change {
-            Change::Unchanged => html! { <span class="part">{ content }</span> },
-            Change::Added => {
+            ItemDiff::Unchanged => html! { <span class="part">{ content }</span> },
+            ItemDiff::Added => {
                 html! { <ins class="part"><span class="visually-hidden">{ strings::ADDED.get(lang) }</span>{ content }</ins> }
             }
-            Change::Removed => {
+            ItemDiff::Removed => {
                 html! { <del class="part"><span class="visually-hidden">{ strings::REMOVED.get(lang) }</span>{ content }</del> }
             }
         }
@@ -305,10 +305,10 @@ mod tests {
             let (Value::Array(current), Value::Array(previous)) = (current, previous) else {
                 panic!("both values should be arrays")
             };
-            let format_change = |(change, item): &(Change, &Value)| match change {
-                Change::Unchanged => item.to_string(),
-                Change::Added => format!("+{item}"),
-                Change::Removed => format!("-{item}"),
+            let format_change = |(change, item): &(ItemDiff, &Value)| match change {
+                ItemDiff::Unchanged => item.to_string(),
+                ItemDiff::Added => format!("+{item}"),
+                ItemDiff::Removed => format!("-{item}"),
             };
             diff_items(&current, Some(&previous)).iter().map(format_change).collect::<Vec<_>>().join(" ")
         };

@@ -11,9 +11,9 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{
-    CausalCone, Chart, Content, Density, Frontier, LaneLayout, LanePlacement, MessageOutcome, PanelOptions,
-    Window, adjacent_step, describe_cone, draw_frontier, natural_order, nearest_step, place_lanes,
-    receiving_step, sending_step,
+    CausalCone, CutFrontier, LaneLayout, LanePlacement, MessageDensity, MessageOutcome, PanelContent,
+    PanelOptions, SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, natural_order,
+    nearest_step, place_lanes, receiving_step, sending_step,
 };
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape, Theme};
@@ -90,7 +90,7 @@ struct ViewState {
     scale: f64,
     is_playing: bool,
     highlight: ResolvedHighlight,
-    window: Option<Window>,
+    window: Option<TimeWindow>,
     /// Whether the window scrolls with the cursor.
     follows_cursor: bool,
     /// The cursor time at the last refresh.
@@ -105,7 +105,7 @@ struct ViewState {
     marked_steps: Vec<u64>,
     marked_run: Option<RunSpec>,
     /// The global-state cut across the lanes, if shown.
-    frontier: Option<Frontier>,
+    frontier: Option<CutFrontier>,
     dragged_nodes: Vec<NodeId>,
     scene: Option<Scene>,
 }
@@ -119,8 +119,8 @@ struct DataCache {
 }
 
 enum WindowData {
-    Chart(Chart),
-    Density(Density),
+    Chart(SpacetimeChart),
+    Density(MessageDensity),
 }
 
 /// The values last written to the DOM, to skip redundant updates.
@@ -275,7 +275,7 @@ impl SpacetimeCanvas {
         let Some(container) = canvas.parent_element() else { return };
         let scale = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0);
         let width = f64::from(container.client_width());
-        let height = panel_frame(state, Window { from_us: 0, until_us: 1 }).height();
+        let height = panel_frame(state, TimeWindow { from_us: 0, until_us: 1 }).height();
         if (width, height) == state.size && scale == state.scale && canvas.width() > 0 {
             return;
         }
@@ -305,9 +305,11 @@ impl SpacetimeCanvas {
         let mut scene = match state.cache.as_ref().map(|cache| &cache.data) {
             Some(WindowData::Chart(chart)) => {
                 let cone = state.cone.as_ref().map(|(_, cone)| cone);
-                spacetime::panel(&session, Content::Detailed(chart, cone), &frame)
+                spacetime::panel(&session, PanelContent::Detailed(chart, cone), &frame)
             }
-            Some(WindowData::Density(density)) => spacetime::panel(&session, Content::Dense(density), &frame),
+            Some(WindowData::Density(density)) => {
+                spacetime::panel(&session, PanelContent::Dense(density), &frame)
+            }
             None => return,
         };
         let message = |id| {
@@ -370,7 +372,7 @@ impl SpacetimeCanvas {
     }
 
     /// Positions the timeline bracket and its connecting lines around the visible window.
-    fn update_bracket(&self, window: Window, dom: &mut DomCache) {
+    fn update_bracket(&self, window: TimeWindow, dom: &mut DomCache) {
         let Some(bracket) = self.bracket.cast::<Element>() else { return };
         let (from, until) = (self.playhead.x(window.from_us), self.playhead.x(window.until_us));
         let key = format!("{from:.1} {until:.1}");
@@ -498,7 +500,7 @@ impl SpacetimeCanvas {
             let session = handle.read();
             state.frontier = match state.frontier.take() {
                 Some(_) => None,
-                None => Some(Frontier::at_time(&session, session.now_us())),
+                None => Some(CutFrontier::at_time(&session, session.now_us())),
             };
             (state.hovered, state.focused) = (None, None);
         }
@@ -574,7 +576,7 @@ impl SpacetimeCanvas {
             let mut state = self.state.borrow_mut();
             let Some(handle) = state.handle.clone() else { return };
             let session = handle.read();
-            let whole = Window { from_us: 0, until_us: session.end_us().max(1) };
+            let whole = TimeWindow { from_us: 0, until_us: session.end_us().max(1) };
             state.window =
                 Some(if state.window == Some(whole) { default_window(&state, &session) } else { whole });
             (state.follows_cursor, state.cone) = (true, None);
@@ -604,9 +606,11 @@ impl SpacetimeCanvas {
             let window = match drag_handle {
                 DragHandle::Whole => panned(window, by_us, end_us),
                 DragHandle::Start => {
-                    Window { from_us: to_us.min(window.until_us.saturating_sub(min_length_us)), ..window }
+                    TimeWindow { from_us: to_us.min(window.until_us.saturating_sub(min_length_us)), ..window }
                 }
-                DragHandle::End => Window { until_us: to_us.max(window.from_us + min_length_us), ..window },
+                DragHandle::End => {
+                    TimeWindow { until_us: to_us.max(window.from_us + min_length_us), ..window }
+                }
             };
             state.window = Some(window);
             state.follows_cursor = window.contains(session.now_us());
@@ -738,7 +742,7 @@ impl SpacetimeCanvas {
     /// Returns the window, level of detail, causal cone and lanes as JSON, for browser tests.
     pub(super) fn state_json(&self) -> String {
         let state = self.state.borrow();
-        let window = state.window.unwrap_or(Window { from_us: 0, until_us: 0 });
+        let window = state.window.unwrap_or(TimeWindow { from_us: 0, until_us: 0 });
         let lanes: Vec<_> = state
             .rows
             .iter()
@@ -769,7 +773,7 @@ fn marker_labels(scene: &Scene) -> Vec<&str> {
 const COLLAPSED_PARAM: &str = "no-lanes";
 
 impl ViewState {
-    fn chart(&self) -> Option<&Chart> {
+    fn chart(&self) -> Option<&SpacetimeChart> {
         match &self.cache.as_ref()?.data {
             WindowData::Chart(chart) => Some(chart),
             WindowData::Density(_) => None,
@@ -827,9 +831,9 @@ fn step_intents(session: &Session, step: u64) -> Vec<Intent> {
 }
 
 /// Returns a window around the cursor, sized to the canvas width.
-fn default_window(state: &ViewState, session: &Session) -> Window {
+fn default_window(state: &ViewState, session: &Session) -> TimeWindow {
     let steps = (state.size.0 / STEP_PX).clamp(40.0, 400.0) as u64;
-    Window::fitting_steps(session, steps)
+    TimeWindow::fitting_steps(session, steps)
 }
 
 /// Scrolls the window to keep the cursor visible, if following is enabled.
@@ -852,7 +856,7 @@ fn follow_cursor(state: &mut ViewState, session: &Session) {
 }
 
 /// Collects the data for `window`, unless the cache covers it.
-fn update_cache(state: &mut ViewState, session: &Session, handle: &SessionHandle, window: Window) {
+fn update_cache(state: &mut ViewState, session: &Session, handle: &SessionHandle, window: TimeWindow) {
     let is_detailed = window.steps(session) <= MAX_DETAILED_STEPS;
     let columns = (state.size.0 / COLUMN_WIDTH_PX).ceil().max(1.0) as usize;
     let is_cached = state.cache.as_ref().is_some_and(|cache| {
@@ -883,7 +887,7 @@ fn update_cache(state: &mut ViewState, session: &Session, handle: &SessionHandle
     state.cache = Some(DataCache { handle: handle.clone(), lang: state.lang, columns, data });
 }
 
-fn panel_frame(state: &ViewState, window: Window) -> PanelOptions<'_> {
+fn panel_frame(state: &ViewState, window: TimeWindow) -> PanelOptions<'_> {
     PanelOptions {
         window,
         width: state.size.0,
@@ -896,7 +900,7 @@ fn panel_frame(state: &ViewState, window: Window) -> PanelOptions<'_> {
 }
 
 /// Returns the description of the causal cone, or a usage hint.
-fn caption(state: &ViewState, session: &Session, window: Window) -> String {
+fn caption(state: &ViewState, session: &Session, window: TimeWindow) -> String {
     let steps = format_thousands(window.steps(session));
     match (&state.cone, state.chart()) {
         (Some((step, cone)), Some(_)) => describe_cone(session, *step, cone, state.lang),

@@ -1,6 +1,6 @@
 //! Panning, zooming and cursor following for the space-time diagram's time window.
 
-use faultscope_framework::render::spacetime::Window;
+use faultscope_framework::render::spacetime::TimeWindow;
 
 const MIN_WINDOW_US: u64 = 200;
 /// The cursor's position after the window scrolls during playback, as a fraction of the width.
@@ -9,15 +9,15 @@ const PLAYBACK_ANCHOR: f64 = 0.2;
 const SEEK_ANCHOR: f64 = 0.7;
 
 /// Shifts a window, keeping at least a quarter of it within the run.
-pub(super) fn panned(window: Window, by_us: i64, end_us: u64) -> Window {
+pub(super) fn panned(window: TimeWindow, by_us: i64, end_us: u64) -> TimeWindow {
     let length_us = window.length_us();
     let max_start_us = end_us.saturating_sub(length_us / 4);
     let from_us = window.from_us.saturating_add_signed(by_us).min(max_start_us);
-    Window { from_us, until_us: 0 }.with_length(length_us)
+    TimeWindow { from_us, until_us: 0 }.with_length(length_us)
 }
 
 /// Scales a window's duration, keeping `around_us` at the same screen position.
-pub(super) fn zoomed(window: Window, around_us: u64, factor: f64, end_us: u64) -> Window {
+pub(super) fn zoomed(window: TimeWindow, around_us: u64, factor: f64, end_us: u64) -> TimeWindow {
     let max_length_us = end_us.saturating_add(end_us / 20).max(MIN_WINDOW_US);
     let length_us = (window.length_us() as f64 * factor).round() as u64;
     let length_us = length_us.clamp(MIN_WINDOW_US.min(max_length_us), max_length_us);
@@ -26,11 +26,11 @@ pub(super) fn zoomed(window: Window, around_us: u64, factor: f64, end_us: u64) -
     let max_start_us = max_length_us.saturating_sub(length_us);
     let from_us =
         ((around_us as f64 - fraction * length_us as f64).round().max(0.0) as u64).min(max_start_us);
-    panned(Window { from_us, until_us: 0 }.with_length(length_us), 0, end_us)
+    panned(TimeWindow { from_us, until_us: 0 }.with_length(length_us), 0, end_us)
 }
 
 /// Scrolls a window if needed to contain `at_us`, leaving space ahead during playback.
-pub(super) fn scrolled_to(window: Window, at_us: u64, is_playing: bool) -> Window {
+pub(super) fn scrolled_to(window: TimeWindow, at_us: u64, is_playing: bool) -> TimeWindow {
     let length_us = window.length_us();
     let ahead_us = if is_playing { length_us / 12 } else { 0 };
     if window.from_us <= at_us && at_us <= window.until_us.saturating_sub(ahead_us) {
@@ -38,14 +38,14 @@ pub(super) fn scrolled_to(window: Window, at_us: u64, is_playing: bool) -> Windo
     }
     let fraction = if is_playing { PLAYBACK_ANCHOR } else { SEEK_ANCHOR };
     let from_us = at_us.saturating_sub((length_us as f64 * fraction) as u64);
-    Window { from_us, until_us: 0 }.with_length(length_us)
+    TimeWindow { from_us, until_us: 0 }.with_length(length_us)
 }
 
 /// Extends a window by half its length on each side, to prefetch data for panning.
-pub(super) fn with_margins(window: Window) -> Window {
+pub(super) fn with_margins(window: TimeWindow) -> TimeWindow {
     let margin_us = window.length_us() / 2;
     let from_us = window.from_us.saturating_sub(margin_us);
-    Window { from_us, until_us: window.until_us.saturating_add(margin_us) }
+    TimeWindow { from_us, until_us: window.until_us.saturating_add(margin_us) }
 }
 
 #[cfg(test)]
@@ -54,8 +54,8 @@ mod tests {
 
     const RUN_US: u64 = 10_000_000;
 
-    fn window(from_us: u64, until_us: u64) -> Window {
-        Window { from_us, until_us }
+    fn window(from_us: u64, until_us: u64) -> TimeWindow {
+        TimeWindow { from_us, until_us }
     }
 
     #[test]

@@ -6,7 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::render::spacetime::sampled;
 use faultscope_framework::run::session::{BranchId, Session};
-use faultscope_sim::{Action, Entries, MonitorStatus, NodeAction, PropertyKind, StepKind};
+use faultscope_sim::{Action, MonitorStatus, NodeAction, PropertyKind, StepEntries, StepKind};
 
 use super::scale::Scale;
 use crate::strings;
@@ -53,7 +53,7 @@ pub(crate) enum MarkKind {
 
 /// A mark on the bar.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Mark {
+pub(crate) struct TimelineMark {
     /// The position, in pixels.
     pub(crate) x: f64,
     pub(crate) at_us: u64,
@@ -79,7 +79,7 @@ pub(crate) fn epoch_spans(session: &Session, scale: &Scale) -> Vec<EpochSpan> {
 }
 
 /// Returns the x position of an epoch's label in the first wide enough gap between marks, if any.
-pub(crate) fn label_x(epoch: &EpochSpan, marks: &[Mark]) -> Option<f64> {
+pub(crate) fn label_x(epoch: &EpochSpan, marks: &[TimelineMark]) -> Option<f64> {
     let width = 6.5 * epoch.label.chars().count() as f64 + 4.0;
     let mut occupied: Vec<f64> = marks
         .iter()
@@ -130,8 +130,8 @@ pub(crate) fn branches(session: &Session, scale: &Scale, lang: Lang) -> Vec<Bran
 }
 
 /// Returns all marks in painting order, with the most important last.
-pub(crate) fn marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
-    let (decisions, mut marks): (Vec<Mark>, Vec<Mark>) =
+pub(crate) fn marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let (decisions, mut marks): (Vec<TimelineMark>, Vec<TimelineMark>) =
         note_marks(session, scale, lang).into_iter().partition(|mark| mark.kind == MarkKind::Decision);
     marks.extend(action_marks(session, scale, lang));
     marks.extend(decisions);
@@ -139,7 +139,7 @@ pub(crate) fn marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
     marks
 }
 
-fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
+fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
     let end_us = session.end_us();
     let played = session.run().actions().iter().filter(|pinned| pinned.time.at_us <= end_us);
     played
@@ -147,7 +147,7 @@ fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
             let node = pinned.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
             let description = session.with_node_names(&i18n::describe_action(&pinned.action, lang), lang);
             let at = format_time(pinned.time.at_us);
-            Mark {
+            TimelineMark {
                 x: scale.x(pinned.time.at_us),
                 at_us: pinned.time.at_us,
                 kind: action_kind(&pinned.action),
@@ -187,8 +187,8 @@ fn action_kind(action: &Action) -> MarkKind {
 }
 
 /// Returns as many decision and note marks as fit.
-fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
-    let mut notes: Vec<Mark> = Vec::new();
+fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let mut notes: Vec<TimelineMark> = Vec::new();
     let spacing_us = (MIN_MARK_SPACING_PX / scale.width * scale.span_us as f64) as u64;
     // The earliest times at which another decision and another note fit.
     let mut free_us = (0, 0);
@@ -210,13 +210,13 @@ fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
         if entry.at_us >= *free {
             *free = entry.at_us + spacing_us + 1;
             let label = text.fill(lang, &[("time", &format_time(entry.at_us))]);
-            notes.push(Mark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
+            notes.push(TimelineMark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
         }
     }
     notes
 }
 
-fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
+fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
     let invariants = session.properties().iter().filter(|property| property.kind == PropertyKind::Always);
     invariants
         .filter(|_| !session.hides_verdicts())
@@ -225,7 +225,7 @@ fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Mark> {
                 let description = session.describe_violation(property, lang)?;
                 let at = format_time(at_us);
                 let label = strings::MARK_VIOLATION.fill(lang, &[("time", &at), ("what", &description)]);
-                Some(Mark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
+                Some(TimelineMark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
             }
             _ => None,
         })
@@ -253,7 +253,7 @@ pub(crate) fn density(session: &Session, scale: &Scale) -> Vec<f64> {
 const SAMPLES_PER_COLUMN: usize = 512;
 
 /// Estimates the number of steps that deliver or lose a message.
-fn estimate_messages(steps: Entries<'_>) -> f64 {
+fn estimate_messages(steps: StepEntries<'_>) -> f64 {
     let stride = steps.len().div_ceil(SAMPLES_PER_COLUMN).max(1);
     let (mut found, mut seen) = (0, 0);
     for entry in sampled(steps, stride) {
@@ -305,7 +305,7 @@ mod tests {
     #[test]
     fn epoch_label_avoids_marks() {
         let epoch = EpochSpan { from: 100.0, to: 200.0, epoch: 1, label: "T1".to_owned() };
-        let mark = |x| Mark { x, at_us: 0, kind: MarkKind::Decision, label: String::new() };
+        let mark = |x| TimelineMark { x, at_us: 0, kind: MarkKind::Decision, label: String::new() };
         assert_eq!(label_x(&epoch, &[]), Some(106.0));
         assert_eq!(label_x(&epoch, &[mark(103.0)]), Some(113.0));
         assert_eq!(label_x(&epoch, &[mark(180.0), mark(110.0)]), Some(120.0));
@@ -335,7 +335,7 @@ mod tests {
             let scale = Scale::new(session.end_us(), 0.0, 300.0);
             let notes = note_marks(&session, &scale, Lang::En);
             for kind in [MarkKind::Decision, MarkKind::Note] {
-                let same_kind: Vec<&Mark> = notes.iter().filter(|mark| mark.kind == kind).collect();
+                let same_kind: Vec<&TimelineMark> = notes.iter().filter(|mark| mark.kind == kind).collect();
                 assert!(
                     same_kind.windows(2).all(|pair| pair[1].x - pair[0].x >= MIN_MARK_SPACING_PX),
                     "{kind:?}"

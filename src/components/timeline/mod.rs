@@ -17,7 +17,7 @@ use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::{BranchId, Session};
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
-use marks::{BranchLine, COLUMN_WIDTH_PX, EpochSpan, Mark, MarkKind};
+use marks::{BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark};
 pub(crate) use playhead::Playhead;
 use scale::Scale;
 use web_sys::{Element, PointerEvent};
@@ -133,7 +133,7 @@ fn margins(class: ScreenClass) -> (f64, f64) {
 }
 
 /// Describes the cursor's position and any marks there, for screen readers.
-fn describe_cursor(session: &Session, marks: &[Mark], lang: Lang) -> String {
+fn describe_cursor(session: &Session, marks: &[TimelineMark], lang: Lang) -> String {
     let (step, total) = (format_thousands(session.step()), format_thousands(session.len()));
     let time = format_time(session.now_us());
     let position = strings::CURSOR_POSITION.fill(lang, &[("step", &step), ("all", &total), ("time", &time)]);
@@ -143,7 +143,11 @@ fn describe_cursor(session: &Session, marks: &[Mark], lang: Lang) -> String {
 
 /// Returns the slider's key handler. Arrows move by a step, or by a mark with Shift; page keys move by a
 /// tenth of the run; Home and End go to its ends.
-fn key_handler(session: &Session, marks: &[Mark], on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
+fn key_handler(
+    session: &Session,
+    marks: &[TimelineMark],
+    on_intent: &Callback<Intent>,
+) -> Callback<KeyboardEvent> {
     let on_intent = on_intent.clone();
     let (now_us, end_us, len) = (session.now_us(), session.end_us(), session.len());
     let before_us = marks.iter().map(|mark| mark.at_us).filter(|&at_us| at_us < now_us).max();
@@ -325,7 +329,7 @@ fn format_tick(at_us: u64, scale: &Scale) -> String {
     }
 }
 
-fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[Mark]) -> Html {
+fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[TimelineMark]) -> Html {
     let end = scale.x(session.end_us());
     html! {
         <g class="bar">
@@ -336,7 +340,7 @@ fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[Mark]) 
     }
 }
 
-fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[Mark]) -> Html {
+fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[TimelineMark]) -> Html {
     let width = span.to - span.from;
     if span.epoch == 0 || width <= 0.0 {
         return Html::default();
@@ -352,7 +356,7 @@ fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[Mark]) -> Html {
     }
 }
 
-fn render_mark(mark: &Mark, layout: Layout) -> Html {
+fn render_mark(mark: &TimelineMark, layout: Layout) -> Html {
     let transform = format!("translate({:.1} {:.1})", mark.x, layout.bar_center());
     let (class, shape) = match mark.kind {
         MarkKind::Crash => ("crash", html! { <rect x="-4" y="-7" width="8" height="14" /> }),

@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use faultscope_labs::catalogue::LoadError;
+use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
@@ -20,7 +20,7 @@ thread_local! {
 }
 
 #[wasm_split(previews, fallible)]
-fn load_previews_chunk() -> Result<Renderer, LoadError> {
+fn load_previews_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(|props| html! { <Preview ..props /> })
 }
 

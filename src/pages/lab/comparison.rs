@@ -12,7 +12,7 @@ use faultscope_sim::{Action, ScheduledAction};
 use crate::components::diagram::{DiagramCanvas, PointerListeners};
 use crate::components::panels::ComparisonSummary;
 use crate::state::reopen;
-use crate::state::reopen::Reopened;
+use crate::state::reopen::ReopenedRun;
 use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
@@ -42,7 +42,7 @@ pub(super) struct ComparisonRun {
 impl ComparisonRun {
     /// Opens the run that `versus` derives from the main run.
     pub(super) fn open(main: &Session, versus: ComparisonSpec) -> Result<Self, OpenError> {
-        let Reopened { session, omitted } = open_counterpart(main, &versus)?;
+        let ReopenedRun { session, omitted } = open_counterpart(main, &versus)?;
         let mut comparison = Self {
             handle: SessionHandle::new(session),
             canvas: Rc::default(),
@@ -106,7 +106,7 @@ impl ComparisonRun {
         }
         self.actions = main.run().actions().to_vec();
         // Reopening should succeed as before: actions that do not apply are omitted and reported.
-        if let Ok(Reopened { session, omitted }) = open_counterpart(main, &self.versus) {
+        if let Ok(ReopenedRun { session, omitted }) = open_counterpart(main, &self.versus) {
             self.handle.write(|comparison| *comparison = session);
             self.omitted = omitted;
             self.clear_divergence();
@@ -152,12 +152,12 @@ impl ComparisonRun {
     }
 }
 
-fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<Reopened, OpenError> {
+fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<ReopenedRun, OpenError> {
     match versus {
         ComparisonSpec::Variant(id) => reopen::with_variant(main, id),
         ComparisonSpec::Setting(key, value) => reopen::with_setting(main, key, value),
         ComparisonSpec::Run(spec) => {
-            Ok(Reopened { session: faultscope_labs::open_spec(spec)?, omitted: Vec::new() })
+            Ok(ReopenedRun { session: faultscope_labs::open_spec(spec)?, omitted: Vec::new() })
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::catalogue::{self, LoadError};
+use faultscope_labs::catalogue::{self, ChunkLoadError};
 use faultscope_sim::RunSpec;
 use gloo::events::EventListener;
 use js_sys::Reflect;
@@ -38,7 +38,7 @@ pub(super) struct EmbedState {
 }
 
 #[wasm_split(embed, fallible)]
-fn load_script_api() -> Result<&'static ScriptApi, LoadError> {
+fn load_script_api() -> Result<&'static ScriptApi, ChunkLoadError> {
     Ok(&script_api::SCRIPT_API)
 }
 

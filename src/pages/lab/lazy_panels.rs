@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::catalogue::LoadError;
+use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
@@ -54,12 +54,12 @@ thread_local! {
 }
 
 #[wasm_split(panels, fallible)]
-fn load_panels_chunk() -> Result<Renderer, LoadError> {
+fn load_panels_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(render_panel)
 }
 
 #[wasm_split(sheets, fallible)]
-fn load_sheets_chunk() -> Result<Renderer, LoadError> {
+fn load_sheets_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(render_sheet)
 }
 
@@ -89,7 +89,7 @@ impl LazyView {
     }
 }
 
-async fn load_renderer(is_sheet: bool) -> Result<(), LoadError> {
+async fn load_renderer(is_sheet: bool) -> Result<(), ChunkLoadError> {
     if is_sheet {
         SHEET_RENDERER.set(Some(load_sheets_chunk().await?));
     } else {

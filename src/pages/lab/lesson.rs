@@ -9,7 +9,7 @@ use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson_progress;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::Transition;
+use faultscope_framework::run::playback::CursorTransition;
 use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_sim::RunSpec;
 use wasm_bindgen_futures::spawn_local;
@@ -220,7 +220,7 @@ impl LabPage {
     fn navigate_lesson(
         &mut self,
         ctx: &Context<Self>,
-        navigate: impl FnOnce(&mut LessonProgress, &mut Session) -> Result<Transition, LessonError>,
+        navigate: impl FnOnce(&mut LessonProgress, &mut Session) -> Result<CursorTransition, LessonError>,
     ) {
         let Some(lesson) = self.lesson_state.lesson_mut() else { return };
         match self.handle.write(|session| navigate(lesson, session)) {

@@ -1,7 +1,7 @@
 //! Runs to the next event or condition. Playback searches one batch per frame, so the page stays responsive.
 
 use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::run::playback::{Pace, PlaybackTarget, Transition};
+use faultscope_framework::run::playback::{CursorTransition, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{Breakpoint, CursorPosition, ForwardSearch, StopAt};
 use yew::Context;
 
@@ -65,7 +65,7 @@ impl LabPage {
             let animation = self.handle.write(|session| {
                 let end = session.cursor_position();
                 session.go_to(from, 0);
-                Transition::new(session.run(), from, &[end], Pace::Quick)
+                CursorTransition::new(session.run(), from, &[end], Pace::Quick)
             });
             return self.play_animation(ctx, animation);
         }

@@ -6,7 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::{MAX_STEPS_PER_FRAME, Pace, PlaybackTarget, Transition};
+use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{Breakpoint, Session};
 use faultscope_scene::HitTarget;
 use faultscope_sim::{Action, ScheduledAction};
@@ -23,7 +23,7 @@ use crate::shortcuts::Shortcut;
 use crate::state::highlight::ResolvedHighlight;
 use crate::state::intent::{BranchIntent, Intent, LessonIntent, Overlay, Selection, Tab, Tool};
 use crate::state::lesson::LessonState;
-use crate::state::reopen::Reopened;
+use crate::state::reopen::ReopenedRun;
 use crate::state::session_handle::SessionHandle;
 use crate::state::view_mode::ViewMode;
 use crate::state::{actions, reopen, speed};
@@ -258,7 +258,7 @@ impl LabPage {
                 let animation = self.handle.write(|session| {
                     let end = session.cursor_position();
                     session.seek_step(step);
-                    Transition::new(session.run(), session.cursor_position(), &[end], Pace::Slow)
+                    CursorTransition::new(session.run(), session.cursor_position(), &[end], Pace::Slow)
                 });
                 self.play_animation(ctx, animation);
             }
@@ -376,7 +376,7 @@ impl LabPage {
     }
 
     /// Displays a reopened run, or a notice if reopening failed.
-    fn reopen(&mut self, ctx: &Context<Self>, reopened: Result<Reopened, OpenError>) -> bool {
+    fn reopen(&mut self, ctx: &Context<Self>, reopened: Result<ReopenedRun, OpenError>) -> bool {
         if let Some(session) = self.adopt_reopened(reopened, ctx.props().lang) {
             ctx.props().on_show_run.emit(SessionHandle::new(session));
         }
@@ -384,9 +384,9 @@ impl LabPage {
     }
 
     /// Gives a reopened run the displayed run's branches and comparison, and reports errors and omissions.
-    fn adopt_reopened(&mut self, reopened: Result<Reopened, OpenError>, lang: Lang) -> Option<Session> {
+    fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>, lang: Lang) -> Option<Session> {
         let reopened = reopened.inspect_err(|error| self.notice = Some(format_error(error, lang).into()));
-        let Reopened { mut session, mut omitted } = reopened.ok()?;
+        let ReopenedRun { mut session, mut omitted } = reopened.ok()?;
         omitted.extend(session.restore_branches(self.handle.read().saved_branches()));
         // Keep the comparison unless the run would be compared with itself.
         let versus = self.handle.read().comparison().cloned();

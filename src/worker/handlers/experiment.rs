@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::experiment::{ExperimentRun, chart};
-use faultscope_framework::lab::experiment::Sample;
+use faultscope_framework::lab::experiment::TrialSample;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_scene::{ColorToken, SvgOptions, Theme, svg};
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ const MAX_CHART_WIDTH: u64 = 4_000;
 /// An experiment in progress and its samples so far.
 struct ActiveExperiment {
     experiment: ExperimentRun,
-    samples: Vec<Sample>,
+    samples: Vec<TrialSample>,
     completed: u64,
 }
 
@@ -41,7 +41,7 @@ pub(super) fn open(options: &ExperimentOptions) -> Result<Value, String> {
     let ExperimentOptions { id, trials, seed, settings, lang, .. } = options;
     let experiment = faultscope_labs::catalogue::open_experiment(id, settings, Some(*trials), *seed)
         .map_err(|error| error.message(*lang))?;
-    let samples = vec![Sample::Discarded; experiment.total_trials() as usize];
+    let samples = vec![TrialSample::Discarded; experiment.total_trials() as usize];
     let active = ActiveExperiment { experiment, samples, completed: 0 };
     let response = active.progress();
     EXPERIMENT.set(Some(active));
@@ -115,7 +115,7 @@ mod tests {
         let response = result(Lang::Zh, 400).unwrap();
         // Running the trials in batches must give the same result as running them at once.
         let experiment = faultscope_labs::catalogue::open_experiment(&options().id, &[], Some(3), 1).unwrap();
-        let samples: Vec<Sample> = (0..total).map(|number| experiment.trial(number)).collect();
+        let samples: Vec<TrialSample> = (0..total).map(|number| experiment.trial(number)).collect();
         assert_eq!(response["rows"], json!(experiment.report(&samples).rows(Lang::Zh)));
     }
 

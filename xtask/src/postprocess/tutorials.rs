@@ -10,7 +10,7 @@ use fs_err as fs;
 
 use super::static_page;
 use super::text::{Labels, escape_html, field, render_bilingual, render_entry, render_heading};
-use crate::labs::{Bilingual, CodeLine, Item, Lab};
+use crate::labs::{Bilingual, CodeLine, Lab, VariantOrExperiment};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "tutorials.html";
@@ -44,7 +44,11 @@ fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
 }
 
 /// Renders a flawed variant's pseudocode, if it has any.
-fn render_sample(lab: &Lab, Item { id, title, flaw, code }: &Item, link_label: &str) -> Option<String> {
+fn render_sample(
+    lab: &Lab,
+    VariantOrExperiment { id, title, flaw, code }: &VariantOrExperiment,
+    link_label: &str,
+) -> Option<String> {
     let flaw = flaw.as_ref().filter(|_| !code.is_empty())?;
     let (lab_title, lab) = (render_bilingual(&lab.title), &lab.id);
     Some(format!(

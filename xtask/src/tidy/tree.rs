@@ -15,10 +15,10 @@ const SKIPPED_PATHS: [&str; 2] = ["dist", "shots"];
 
 /// Files keyed by `/`-separated path from the root.
 #[derive(Default)]
-pub(crate) struct SourceTree(BTreeMap<String, Source>);
+pub(crate) struct SourceTree(BTreeMap<String, SourceFile>);
 
 /// A file's text and, for Rust, its tokens.
-struct Source {
+struct SourceFile {
     text: String,
     tokens: Vec<Token>,
     non_test_tokens: Vec<Token>,
@@ -27,7 +27,7 @@ struct Source {
 pub(crate) struct RustFile<'tree> {
     /// Path relative to the root.
     pub(crate) path: &'tree str,
-    source: &'tree Source,
+    source: &'tree SourceFile,
 }
 
 impl<'tree> RustFile<'tree> {
@@ -87,7 +87,7 @@ impl SourceTree {
         let is_test_file = path.split('/').any(|name| matches!(name, "tests" | "benches" | "tests.rs"));
         let non_test_tokens =
             tokens.iter().filter(|token| !is_test_file && !token.in_test).cloned().collect();
-        self.0.insert(path, Source { text, tokens, non_test_tokens });
+        self.0.insert(path, SourceFile { text, tokens, non_test_tokens });
         Ok(())
     }
 

@@ -5,7 +5,7 @@
 
 use faultscope_sim::{Property, RunSpec};
 
-use crate::analysis::check::{Faults, MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::check::{FaultPlan, MAX_TRIAL_STEPS, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
 use crate::lab::schema::{DISABLED_RULES_KEY, Settings};
@@ -66,7 +66,7 @@ pub fn trials(lab: &'static Lab, rule: &str, seed: u64) -> Vec<Trial> {
         let setting = schema.iter().find(|setting| setting.key == DISABLED_RULES_KEY)?;
         let mut settings = Settings::defaults(&schema);
         settings.set(DISABLED_RULES_KEY, setting.parse(rule)?);
-        let faults = if seed == 0 { Faults::None } else { Faults::Random(seed) };
+        let faults = if seed == 0 { FaultPlan::None } else { FaultPlan::Random(seed) };
         Some(Trial { lab, variant, settings, seed, faults, until_us: TRIAL_DURATION_US })
     };
     correct_variants(lab).filter_map(trial).collect()

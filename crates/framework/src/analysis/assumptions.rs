@@ -6,7 +6,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort};
 use faultscope_sim::{Action, FaultKind, Latency, NodeAction, ScheduledAction, SimConfig};
 
-use crate::lab::builder::build_config;
+use crate::lab::config_builder::build_config;
 use crate::lab::i18n::{Lang, LocalizedText, fault_kind_label};
 use crate::lab::schema::{SettingValue, Settings, engine};
 use crate::lab::units::format_seconds;

@@ -8,9 +8,9 @@ use faultscope_core::Outcome;
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, StepKind};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::targeted_faults::{self, Strategy};
+use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::builder::{build_config, nemesis};
+use crate::lab::config_builder::{build_config, nemesis};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
@@ -24,14 +24,14 @@ const MAX_EXTENSION_FACTOR: u64 = 5;
 /// The number of steps between two evaluations of an undecided trial.
 const EXTENSION_STEPS: u64 = 64;
 
-/// The strategies of [`Faults::Mixed`], where `None` is the nemesis. They are indexed by seed rather than drawn, so
+/// The strategies of [`FaultPlan::Mixed`], where `None` is the nemesis. They are indexed by seed rather than drawn, so
 /// that even a short range of seeds has each in equal measure.
-const STRATEGIES: [Option<Strategy>; 4] =
-    [None, Some(Strategy::AfterEvent), Some(Strategy::Isolated), Some(Strategy::AfterTakeover)];
+const STRATEGIES: [Option<FaultTiming>; 4] =
+    [None, Some(FaultTiming::AfterEvent), Some(FaultTiming::Isolated), Some(FaultTiming::AfterTakeover)];
 
 /// The faults injected into a trial.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Faults {
+pub enum FaultPlan {
     /// No faults.
     None,
     /// Faults at random times within the variant's assumptions, using this seed and the default options.
@@ -39,7 +39,7 @@ pub enum Faults {
     /// Faults at random times within the variant's assumptions, using these options.
     Custom(NemesisOptions),
     /// Random faults within the variant's assumptions, including the lab's own. Consecutive seeds take turns
-    /// between [`Faults::Random`], a few long faults, faults just after an event, and faults at a new leader.
+    /// between [`FaultPlan::Random`], a few long faults, faults just after an event, and faults at a new leader.
     Mixed(u64),
     /// Exactly these actions, in time order.
     Scheduled(Vec<ScheduledAction>),
@@ -77,7 +77,7 @@ pub struct Trial {
     /// The seed of the run.
     pub seed: u64,
     /// The faults to inject.
-    pub faults: Faults,
+    pub faults: FaultPlan,
     /// The duration, in microseconds of virtual time.
     pub until_us: u64,
 }
@@ -131,11 +131,11 @@ impl Trial {
     /// Generates the trial's fault actions, in time order.
     pub fn actions(&self) -> Vec<ScheduledAction> {
         let mut actions = match self.faults {
-            Faults::None => return Vec::new(),
-            Faults::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
-            Faults::Custom(options) => self.generate_faults(options),
-            Faults::Mixed(seed) => self.generate_mixed_faults(seed),
-            Faults::Scheduled(ref actions) => return actions.clone(),
+            FaultPlan::None => return Vec::new(),
+            FaultPlan::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
+            FaultPlan::Custom(options) => self.generate_faults(options),
+            FaultPlan::Mixed(seed) => self.generate_mixed_faults(seed),
+            FaultPlan::Scheduled(ref actions) => return actions.clone(),
         };
         assumptions::drop_crashes_during_recovery(self.variant, &self.settings, self.seed, &mut actions);
         actions
@@ -151,18 +151,18 @@ impl Trial {
         let last_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us);
         let settling_us = liveness_timeout_us(self.variant, &self.settings).saturating_mul(2);
         let until_us = self.until_us.max(last_us.saturating_add(settling_us));
-        Self { faults: Faults::Scheduled(actions), until_us, ..self }
+        Self { faults: FaultPlan::Scheduled(actions), until_us, ..self }
     }
 
     /// Runs the trial, and runs it for longer while a claimed liveness property is pending but not overdue, as
     /// during a long migration or under permanent message loss. Returns the trial that gave the result.
     pub fn evaluate_until_decided(self) -> (Self, TrialResult) {
-        let execution = Execution::new(&self);
+        let execution = RunningTrial::new(&self);
         self.finish(execution)
     }
 
     /// Continues `execution` as [`Trial::evaluate_until_decided`] does.
-    pub(super) fn finish(mut self, mut execution: Execution) -> (Self, TrialResult) {
+    pub(super) fn finish(mut self, mut execution: RunningTrial) -> (Self, TrialResult) {
         let is_pending = |result: &PropertyResult| {
             result.is_claimed
                 && matches!(result.verdict, PropertyVerdict::Inconclusive(_))
@@ -226,12 +226,12 @@ impl Trial {
 
     /// Runs the trial and evaluates every property.
     pub fn evaluate(&self) -> TrialResult {
-        let mut execution = Execution::new(self);
+        let mut execution = RunningTrial::new(self);
         execution.play(self.until_us, u64::MAX);
         self.result(execution)
     }
 
-    fn result(&self, Execution { spec, run, replies }: Execution) -> TrialResult {
+    fn result(&self, RunningTrial { spec, run, replies }: RunningTrial) -> TrialResult {
         TrialResult {
             steps: run.len(),
             hit_step_limit: run.len() == MAX_TRIAL_STEPS,
@@ -257,14 +257,14 @@ impl Trial {
 }
 
 /// A trial in progress.
-pub(super) struct Execution {
+pub(super) struct RunningTrial {
     spec: RunSpec,
     pub(super) run: Run,
     /// See [`TrialResult::replies`].
     replies: [u64; 3],
 }
 
-impl Execution {
+impl RunningTrial {
     pub(super) fn new(trial: &Trial) -> Self {
         let spec = trial.spec();
         let config = Arc::new(build_config(trial.variant, &trial.settings, trial.seed, false));

@@ -13,8 +13,8 @@ pub use estimate::Estimate;
 use faultscope_sim::KeyedRandom;
 pub use report::{ReferencePosition, Report, SeriesReport};
 
-use crate::lab::builder::parse_settings;
-use crate::lab::experiment::{Experiment, Measure, Sample, Series};
+use crate::lab::config_builder::parse_settings;
+use crate::lab::experiment::{Experiment, SampleUnit, TrialSample, TrialSeries};
 use crate::lab::i18n::{Lang, LocalizedText, unknown_name_message};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
@@ -33,7 +33,7 @@ pub struct ExperimentRun {
     pub seed: u64,
     /// The number of trials per series.
     pub trials: u64,
-    series: Vec<Series>,
+    series: Vec<TrialSeries>,
 }
 
 /// An error from configuring an experiment.
@@ -95,7 +95,7 @@ impl ExperimentRun {
     }
 
     /// Returns the data series.
-    pub fn series(&self) -> &[Series] {
+    pub fn series(&self) -> &[TrialSeries] {
         &self.series
     }
 
@@ -105,7 +105,7 @@ impl ExperimentRun {
     }
 
     /// Runs one trial. `number` is `series_index * trials + trial_index`.
-    pub fn trial(&self, number: u64) -> Sample {
+    pub fn trial(&self, number: u64) -> TrialSample {
         let (series_index, trial) = (number / self.trials, number % self.trials);
         let seed_of =
             |series_index, trial| KeyedRandom::new(self.seed, self.experiment.id, series_index, trial).bits();
@@ -115,11 +115,11 @@ impl ExperimentRun {
         } else {
             seed_of(series_index, trial)
         };
-        self.series.get(series_index as usize).map_or(Sample::Discarded, |series| (series.trial)(seed))
+        self.series.get(series_index as usize).map_or(TrialSample::Discarded, |series| (series.trial)(seed))
     }
 
     /// Summarises `samples`, which must be in trial order. Trailing trials may be missing.
-    pub fn report(&self, samples: &[Sample]) -> Report {
+    pub fn report(&self, samples: &[TrialSample]) -> Report {
         Report::new(self, samples)
     }
 }

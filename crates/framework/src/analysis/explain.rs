@@ -15,7 +15,7 @@ mod describe;
 
 use std::sync::Arc;
 
-pub use change::Change;
+pub use change::CounterfactualEdit;
 use change::apply_changes;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
@@ -24,7 +24,7 @@ use faultscope_sim::{Action, Run, RunSpec, ScheduledAction};
 use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
-use crate::lab::builder::validate_actions;
+use crate::lab::config_builder::validate_actions;
 use crate::lab::schema::{Setting, SettingKind};
 use crate::lab::{Correctness, Variant, liveness_timeout_us};
 use crate::run::session::Session;
@@ -51,18 +51,18 @@ const COMPARED_STEPS: u64 = 2_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {
     /// One factor, or a minimal set of factors that must all be removed to avoid the violation.
-    pub factors: Vec<Factor>,
+    pub factors: Vec<CauseFactor>,
 }
 
 /// One factor of a cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Factor {
+pub struct CauseFactor {
     /// The step at which the factor takes effect.
     pub step: u64,
     /// The step's time, in microseconds.
     pub at_us: u64,
     /// The edit that removes the factor.
-    pub change: Change,
+    pub change: CounterfactualEdit,
 }
 
 /// The result of a search for causes.
@@ -79,7 +79,7 @@ pub struct Explanation {
 
 /// The effect of an edit on the violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Outcome {
+enum EditOutcome {
     /// The violation occurs no later than [`DELAY_WINDOW_US`] after the original, or the replay is inconclusive.
     StillViolated,
     Prevented,
@@ -87,7 +87,7 @@ enum Outcome {
 
 /// A correct variant whose fault model covers the run.
 #[derive(Clone, Copy)]
-struct Cure {
+struct CorrectAlternative {
     variant: &'static str,
     /// Whether it is the naive variant's own protocol with other settings, and so has the rule that is missing.
     has_rule: bool,
@@ -108,8 +108,8 @@ pub struct CauseSearch {
     /// The time up to which edited runs are replayed, in microseconds.
     until_us: u64,
     /// The correct variants that may cure the violation, closest first.
-    cures: Vec<Cure>,
-    outcome_cache: Vec<(RunSpec, Outcome)>,
+    cures: Vec<CorrectAlternative>,
+    outcome_cache: Vec<(RunSpec, EditOutcome)>,
     /// The replays left in the current batch.
     replays_left: u32,
     explanation: Option<Explanation>,
@@ -200,11 +200,11 @@ impl CauseSearch {
     /// Finds a correct variant that satisfies the property in the same run, which points to the naive
     /// variant's missing rule.
     fn missing_rule(&mut self) -> Result<Option<Cause>, OutOfBudget> {
-        for Cure { variant, .. } in self.cures.clone() {
-            let change = Change::SwitchVariant(variant);
-            if self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
+        for CorrectAlternative { variant, .. } in self.cures.clone() {
+            let change = CounterfactualEdit::SwitchVariant(variant);
+            if self.test_changes(std::slice::from_ref(&change))? == EditOutcome::Prevented {
                 let (step, at_us) = self.violation_point();
-                return Ok(Some(Cause { factors: vec![Factor { step, at_us, change }] }));
+                return Ok(Some(Cause { factors: vec![CauseFactor { step, at_us, change }] }));
             }
         }
         Ok(None)
@@ -221,14 +221,17 @@ impl CauseSearch {
                 actions[..index].iter().rev().find(|fault| repairs(&scheduled.action, &fault.action));
             let is_covered = repaired.is_some_and(|fault| found.iter().any(|cause| cause.involves(fault)));
             if !is_covered
-                && self.test_changes(&[Change::RemoveAction(scheduled.clone())])? == Outcome::Prevented
+                && self.test_changes(&[CounterfactualEdit::RemoveAction(scheduled.clone())])?
+                    == EditOutcome::Prevented
             {
                 let factor = self.refine_action(scheduled)?;
                 found.push(Cause { factors: vec![factor] });
             }
         }
         if found.is_empty() {
-            found.extend(self.smallest_set(actions.into_iter().map(Change::RemoveAction).collect())?);
+            found.extend(
+                self.smallest_set(actions.into_iter().map(CounterfactualEdit::RemoveAction).collect())?,
+            );
         }
         // Prefer faults to other actions, and later actions to earlier ones.
         sort_by_key(&mut found, |cause| (!cause.is_fault(), u64::MAX - cause.step()));
@@ -237,17 +240,17 @@ impl CauseSearch {
     }
 
     /// Attributes a crash to its lost writes if keeping them avoids the violation.
-    fn refine_action(&mut self, scheduled: &ScheduledAction) -> Result<Factor, OutOfBudget> {
+    fn refine_action(&mut self, scheduled: &ScheduledAction) -> Result<CauseFactor, OutOfBudget> {
         let (step, at_us) = self.step_of(scheduled);
         if let Action::Crash { node, keep } = scheduled.action {
             let before = self.session.run().state_after(step - 1);
             let writes = before.world.node(node).map_or(0, |node| node.pending_writes().len() as u32);
-            let kept = Change::KeepWrites { crash: scheduled.clone(), writes };
-            if writes > keep && self.test_changes(std::slice::from_ref(&kept))? == Outcome::Prevented {
-                return Ok(Factor { step, at_us, change: kept });
+            let kept = CounterfactualEdit::KeepWrites { crash: scheduled.clone(), writes };
+            if writes > keep && self.test_changes(std::slice::from_ref(&kept))? == EditOutcome::Prevented {
+                return Ok(CauseFactor { step, at_us, change: kept });
             }
         }
-        Ok(Factor { step, at_us, change: Change::RemoveAction(scheduled.clone()) })
+        Ok(CauseFactor { step, at_us, change: CounterfactualEdit::RemoveAction(scheduled.clone()) })
     }
 
     /// Finds causes among the non-default settings.
@@ -273,9 +276,11 @@ impl CauseSearch {
             keys.filter(|key| !has_faults || is_choice(key) || violates_assumption(key)).collect();
         let mut found = Vec::new();
         for key in keys {
-            let change = Change::ResetSetting(key);
-            if found.len() < max && self.test_changes(std::slice::from_ref(&change))? == Outcome::Prevented {
-                found.push(Cause { factors: vec![Factor { step: 1, at_us: 0, change }] });
+            let change = CounterfactualEdit::ResetSetting(key);
+            if found.len() < max
+                && self.test_changes(std::slice::from_ref(&change))? == EditOutcome::Prevented
+            {
+                found.push(Cause { factors: vec![CauseFactor { step: 1, at_us: 0, change }] });
             }
         }
         Ok(found)
@@ -285,7 +290,7 @@ impl CauseSearch {
     /// per receiver.
     fn message_causes(&mut self, max: usize) -> Result<Vec<Cause>, OutOfBudget> {
         let (step, _) = self.violation_point();
-        let mut found: Vec<(NodeId, Factor)> = Vec::new();
+        let mut found: Vec<(NodeId, CauseFactor)> = Vec::new();
         let mut tried: VecMap<NodeId, usize> = VecMap::new();
         let past = causal_history::messages(self.session.run(), step, &self.evidence_nodes());
         for (node, factor) in past {
@@ -297,7 +302,7 @@ impl CauseSearch {
                 continue;
             }
             *attempts += 1;
-            if self.test_changes(std::slice::from_ref(&factor.change))? == Outcome::Prevented {
+            if self.test_changes(std::slice::from_ref(&factor.change))? == EditOutcome::Prevented {
                 found.push((node, factor));
             }
         }
@@ -311,14 +316,14 @@ impl CauseSearch {
     }
 
     /// Finds a minimal set of edits that avoids the violation.
-    fn smallest_set(&mut self, changes: Vec<Change>) -> Result<Option<Cause>, OutOfBudget> {
-        if changes.len() < 2 || self.test_changes(&changes)? == Outcome::StillViolated {
+    fn smallest_set(&mut self, changes: Vec<CounterfactualEdit>) -> Result<Option<Cause>, OutOfBudget> {
+        if changes.len() < 2 || self.test_changes(&changes)? == EditOutcome::StillViolated {
             return Ok(None);
         }
         let mut is_out_of_budget = false;
         let (mut set, is_minimal) = ddmin(changes, |subset| match self.test_changes(subset) {
-            Ok(Outcome::StillViolated) => TestOutcome::Passes,
-            Ok(Outcome::Prevented) => TestOutcome::Fails,
+            Ok(EditOutcome::StillViolated) => TestOutcome::Passes,
+            Ok(EditOutcome::Prevented) => TestOutcome::Fails,
             Err(OutOfBudget) => {
                 is_out_of_budget = true;
                 TestOutcome::OutOfBudget
@@ -333,18 +338,18 @@ impl CauseSearch {
         // A 1-minimal set may still have a smaller sufficient subset.
         for mask in 1..(1_u32 << set.len()) - 1 {
             let subset = set.iter().enumerate().filter(|(index, _)| mask & (1 << index) != 0);
-            let subset: Vec<Change> = subset.map(|(_, change)| change.clone()).collect();
-            if self.test_changes(&subset)? == Outcome::Prevented {
+            let subset: Vec<CounterfactualEdit> = subset.map(|(_, change)| change.clone()).collect();
+            if self.test_changes(&subset)? == EditOutcome::Prevented {
                 set = subset;
                 break;
             }
         }
-        let factor = |change: Change| {
-            let Change::RemoveAction(scheduled) = &change else {
+        let factor = |change: CounterfactualEdit| {
+            let CounterfactualEdit::RemoveAction(scheduled) = &change else {
                 unreachable!("the set contains only action removals")
             };
             let (step, at_us) = self.step_of(scheduled);
-            Factor { step, at_us, change }
+            CauseFactor { step, at_us, change }
         };
         Ok(Some(Cause { factors: set.into_iter().map(factor).collect() }))
     }
@@ -369,25 +374,25 @@ impl CauseSearch {
     }
 
     /// Returns the outcome of applying `changes`, from the cache or a new replay.
-    fn test_changes(&mut self, changes: &[Change]) -> Result<Outcome, OutOfBudget> {
+    fn test_changes(&mut self, changes: &[CounterfactualEdit]) -> Result<EditOutcome, OutOfBudget> {
         let Some(spec) = apply_changes(self.session.lab(), &self.spec, changes) else {
-            return Ok(Outcome::StillViolated);
+            return Ok(EditOutcome::StillViolated);
         };
         if let Some(known) = self.cached_outcome(&spec) {
             return Ok(known);
         }
         self.replays_left = self.replays_left.checked_sub(1).ok_or(OutOfBudget)?;
-        let outcome = self.replay(&spec).unwrap_or(Outcome::StillViolated);
+        let outcome = self.replay(&spec).unwrap_or(EditOutcome::StillViolated);
         self.outcome_cache.push((spec, outcome));
         Ok(outcome)
     }
 
-    fn cached_outcome(&self, spec: &RunSpec) -> Option<Outcome> {
+    fn cached_outcome(&self, spec: &RunSpec) -> Option<EditOutcome> {
         self.outcome_cache.iter().find(|(tried, _)| tried == spec).map(|(_, outcome)| *outcome)
     }
 
     /// Replays an edited run. Returns `None` if it is invalid, inconclusive or still fails.
-    fn replay(&self, spec: &RunSpec) -> Option<Outcome> {
+    fn replay(&self, spec: &RunSpec) -> Option<EditOutcome> {
         let is_same_config = (&spec.variant, &spec.settings) == (&self.spec.variant, &self.spec.settings);
         let start =
             if is_same_config { None } else { Some(Session::at_start(self.session.lab(), spec).ok()?) };
@@ -410,13 +415,13 @@ impl CauseSearch {
         };
         let verdict = verdict_at(self.until_us)?;
         if matches!(self.verdict, PropertyVerdict::Unmet { .. }) {
-            return verdict.is_satisfied().then_some(Outcome::Prevented);
+            return verdict.is_satisfied().then_some(EditOutcome::Prevented);
         }
         let may_fail =
             |verdict| matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. });
         let is_prevented =
             !may_fail(verdict) && !may_fail(verdict_at(self.until_us.saturating_add(DELAY_WINDOW_US))?);
-        is_prevented.then_some(Outcome::Prevented)
+        is_prevented.then_some(EditOutcome::Prevented)
     }
 }
 
@@ -427,7 +432,7 @@ fn count_informative(causes: &[Cause]) -> usize {
 
 /// Returns the correct variants that tolerate the faults of a naive variant's run: first those that have its missing
 /// rule, and then those with the most similar settings.
-fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<Cure> {
+fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<CorrectAlternative> {
     let is_correct = |variant: &dyn Variant| variant.info().correctness == Correctness::Correct;
     if is_correct(session.variant()) {
         return Vec::new();
@@ -443,7 +448,7 @@ fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<Cure> {
     let mut cures = Vec::new();
     for &candidate in session.lab().variants.iter().filter(|variant| is_correct(**variant)) {
         let variant = candidate.info().id;
-        let switched = apply_changes(session.lab(), spec, &[Change::SwitchVariant(variant)]);
+        let switched = apply_changes(session.lab(), spec, &[CounterfactualEdit::SwitchVariant(variant)]);
         let Some(switched) = switched.as_ref().and_then(open) else { continue };
         let exceeds_fault_model = assumptions::violations(&switched, until_us).iter().any(|violation| {
             matches!(violation, AssumptionViolation::Fault(_) | AssumptionViolation::TooManyDown { .. })
@@ -452,7 +457,10 @@ fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<Cure> {
             let imitation =
                 RunSpec { variant: variant.to_owned(), settings: settings.clone(), ..spec.clone() };
             let has_rule = open(&imitation).as_ref().map(fingerprint) == own_fingerprint;
-            cures.push((schema_distance(session.schema(), switched.schema()), Cure { variant, has_rule }));
+            cures.push((
+                schema_distance(session.schema(), switched.schema()),
+                CorrectAlternative { variant, has_rule },
+            ));
         }
     }
     sort_by_key(&mut cures, |(distance, cure)| (!cure.has_rule, *distance));
@@ -466,14 +474,13 @@ impl Cause {
     }
 
     fn is_rule(&self) -> bool {
-        self.factors.iter().any(|factor| matches!(factor.change, Change::SwitchVariant(_)))
+        self.factors.iter().any(|factor| matches!(factor.change, CounterfactualEdit::SwitchVariant(_)))
     }
 
     fn involves(&self, action: &ScheduledAction) -> bool {
         self.factors.iter().any(|factor| match &factor.change {
-            Change::RemoveAction(scheduled) | Change::KeepWrites { crash: scheduled, .. } => {
-                scheduled == action
-            }
+            CounterfactualEdit::RemoveAction(scheduled)
+            | CounterfactualEdit::KeepWrites { crash: scheduled, .. } => scheduled == action,
             _ => false,
         })
     }
@@ -481,14 +488,14 @@ impl Cause {
     /// Returns whether every factor is a client command.
     fn is_command(&self) -> bool {
         self.factors.iter().all(|factor| match &factor.change {
-            Change::RemoveAction(scheduled) => matches!(scheduled.action, Action::Command { .. }),
+            CounterfactualEdit::RemoveAction(scheduled) => matches!(scheduled.action, Action::Command { .. }),
             _ => false,
         })
     }
 
     fn is_fault(&self) -> bool {
         self.factors.iter().any(|factor| match &factor.change {
-            Change::RemoveAction(scheduled) => scheduled.action.fault_kind().is_some(),
+            CounterfactualEdit::RemoveAction(scheduled) => scheduled.action.fault_kind().is_some(),
             _ => true,
         })
     }

@@ -5,11 +5,11 @@ pub mod challenge;
 pub mod check;
 
 pub mod ablation;
-mod draws;
 pub mod experiment;
 pub mod explain;
 pub mod explore;
 pub mod grade;
+mod random_stream;
 pub mod shrink;
 pub mod swarm;
 mod targeted_faults;

@@ -6,11 +6,11 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, Links, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
+use faultscope_sim::{Action, LinkSelector, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
 
 use crate::analysis::check::{MAX_TRIAL_STEPS, Trial, TrialResult};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict};
-use crate::lab::builder::build_config;
+use crate::lab::config_builder::build_config;
 use crate::lab::i18n::Lang;
 use crate::lab::request_liveness::StallReason;
 
@@ -258,7 +258,7 @@ fn halved_repair_time_us(actions: &[ScheduledAction], repair: &ScheduledAction) 
 enum FaultTarget {
     All,
     Node(NodeId),
-    Links(Links),
+    Links(LinkSelector),
     Zone(u16),
 }
 

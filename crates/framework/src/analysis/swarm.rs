@@ -8,16 +8,17 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, ActiveFault, Links, Nemesis, ScheduledAction, SimConfig, sort_by_time, stable_hash,
+    Action, ActionTime, ActiveFault, LinkSelector, Nemesis, ScheduledAction, SimConfig, sort_by_time,
+    stable_hash,
 };
 
 use crate::analysis::assumptions::{drop_crashes_during_recovery, satisfies_constraints};
-use crate::analysis::check::{Execution, Faults, Trial, TrialResult};
-use crate::analysis::draws::Draws;
-use crate::analysis::targeted_faults::{self, Strategy};
+use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
+use crate::analysis::random_stream::RandomStream;
+use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use crate::lab::MIN_SETTLE_TIME_US;
-use crate::lab::builder::{build_config, nemesis, parse_settings, validate_actions};
+use crate::lab::config_builder::{build_config, nemesis, parse_settings, validate_actions};
 use crate::lab::request_liveness::oldest_request;
 use crate::lab::schema::{
     ArgumentKind, CommandSchema, CommandTarget, Setting, SettingKind, SettingValue, Settings, Unit, engine,
@@ -48,15 +49,15 @@ const BURST_GAP_US: Range<u64> = 8_000..32_000;
 /// The mean number of faults that are active during a burst.
 const BURST_OVERLAP: u64 = 4;
 /// The equally likely ways to generate faults, where `None` is the nemesis.
-const STRATEGIES: [Option<Strategy>; 8] = [
+const STRATEGIES: [Option<FaultTiming>; 8] = [
     None,
     None,
     None,
-    Some(Strategy::AfterEvent),
-    Some(Strategy::AfterEvent),
-    Some(Strategy::AfterEvent),
-    Some(Strategy::Isolated),
-    Some(Strategy::AfterTakeover),
+    Some(FaultTiming::AfterEvent),
+    Some(FaultTiming::AfterEvent),
+    Some(FaultTiming::AfterEvent),
+    Some(FaultTiming::Isolated),
+    Some(FaultTiming::AfterTakeover),
 ];
 
 impl Trial {
@@ -66,7 +67,7 @@ impl Trial {
     pub fn swarm(self, fixed_keys: &[&str]) -> Self {
         // Variants of a lab have the same settings, so a common stream would try the same values on each.
         let seed = stable_hash(&(self.seed, self.variant.info().id));
-        let draws = &mut Draws::new(seed, "swarm");
+        let draws = &mut RandomStream::new(seed, "swarm");
         let mut draw = || {
             let settings = draw_settings(draws, &self.variant.settings(), &self.settings, fixed_keys);
             (build_config(self.variant, &settings, self.seed, false), settings)
@@ -117,7 +118,7 @@ impl Trial {
             }
         }
         sort_by_time(&mut actions);
-        Self { settings, faults: Faults::Scheduled(actions), ..self }
+        Self { settings, faults: FaultPlan::Scheduled(actions), ..self }
     }
 
     /// Runs a swarm trial until its claims are decided, and returns the trial that gave the result.
@@ -140,7 +141,7 @@ impl Trial {
     fn evaluate_until_settled(self) -> (Self, TrialResult) {
         let min_us = self.until_us;
         let mut trial = self.with_settling_time();
-        let mut execution = Execution::new(&trial);
+        let mut execution = RunningTrial::new(&trial);
         let last_action_us = execution.run.actions().last().map_or(0, |scheduled| scheduled.time.at_us);
         execution.play(min_us.max(last_action_us.saturating_add(MIN_SETTLE_TIME_US)), u64::MAX);
         let is_owed = |result: &PropertyResult| result.is_violated() || result.verdict.is_undecided();
@@ -161,19 +162,24 @@ impl Trial {
     fn with_temporary_loss(mut self) -> Self {
         let loss = |at_us, probability_ppm| ScheduledAction {
             time: ActionTime { at_us, after_steps: 0 },
-            action: Action::Loss { links: Links::All, probability_ppm },
+            action: Action::Loss { links: LinkSelector::All, probability_ppm },
         };
         let mut actions = self.actions();
         let end_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us + 1).max(self.until_us);
         actions.insert(0, loss(0, self.settings.number(engine::LOSS_PPM) as u32));
         actions.push(loss(end_us, 0));
         self.settings.set(engine::LOSS_PPM.key, SettingValue::Number(0));
-        Self { faults: Faults::Scheduled(actions), ..self }
+        Self { faults: FaultPlan::Scheduled(actions), ..self }
     }
 }
 
 /// Changes a few settings, skipping any change that the variant would reject.
-fn draw_settings(draws: &mut Draws, schema: &[Setting], base: &Settings, fixed_keys: &[&str]) -> Settings {
+fn draw_settings(
+    draws: &mut RandomStream,
+    schema: &[Setting],
+    base: &Settings,
+    fixed_keys: &[&str],
+) -> Settings {
     let is_fixed = |setting: &&Setting| {
         fixed_keys.contains(&setting.key) || base.get(setting.key) != Some(setting.default_value())
     };
@@ -204,7 +210,7 @@ fn draw_settings(draws: &mut Draws, schema: &[Setting], base: &Settings, fixed_k
 
 /// With probability 1/2, draws a finite length for a load or, if `is_minimal`, reduces a small count to one.
 /// Independent draws would hardly ever give one server and one client together.
-fn draw_small_count(draws: &mut Draws, setting: &Setting, is_minimal: bool) -> Option<u64> {
+fn draw_small_count(draws: &mut RandomStream, setting: &Setting, is_minimal: bool) -> Option<u64> {
     let (SettingKind::Number { min, max, .. }, SettingValue::Number(default), Unit::Count) =
         (setting.kind, setting.default_value(), setting.unit)
     else {
@@ -219,7 +225,7 @@ fn draw_small_count(draws: &mut Draws, setting: &Setting, is_minimal: bool) -> O
 }
 
 /// Draws a value in run spec syntax. Durations range from an eighth to eight times the default.
-fn draw_value(draws: &mut Draws, setting: &Setting) -> Option<String> {
+fn draw_value(draws: &mut RandomStream, setting: &Setting) -> Option<String> {
     let eighths = draws.choose(&[1, 2, 4, 6, 12, 16, 32, 64])?;
     let scaled = |us: u64| us.saturating_mul(eighths) / 8;
     Some(match (setting.kind, setting.default_value()) {
@@ -243,7 +249,7 @@ fn draw_value(draws: &mut Draws, setting: &Setting) -> Option<String> {
 
 /// Draws a command with valid arguments for a node that accepts it, which is `preferred` if possible.
 fn draw_command(
-    draws: &mut Draws,
+    draws: &mut RandomStream,
     schema: &CommandSchema,
     config: &SimConfig,
     preferred: Option<NodeId>,
@@ -290,7 +296,7 @@ mod tests {
                 variant,
                 settings: settings.clone(),
                 seed,
-                faults: Faults::None,
+                faults: FaultPlan::None,
                 until_us: 400_000,
             }
             .swarm(&["hold_us"])

@@ -15,13 +15,13 @@ use faultscope_sim::{
 
 use crate::analysis::assumptions::satisfies_command_constraints;
 use crate::analysis::check::MAX_TRIAL_STEPS;
-use crate::analysis::draws::Draws;
+use crate::analysis::random_stream::RandomStream;
 use crate::lab::schema::Settings;
 use crate::lab::{LabFault, Variant};
 
 /// The way in which a run's faults are timed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Strategy {
+pub(super) enum FaultTiming {
     /// A few long faults, one at a time, with quiet periods between them.
     Isolated,
     /// Each fault follows a note, message or reply. Every name is equally likely, however rare its steps are.
@@ -33,7 +33,7 @@ pub(super) enum Strategy {
 
 /// A fault kind of the simulator, or the faults that the lab defines.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum InjectedFaultKind {
     Simulator(FaultKind),
     Lab,
 }
@@ -50,7 +50,7 @@ const TARGETED_KINDS: [FaultKind; 8] = [
     FaultKind::Latency,
 ];
 
-/// The kinds that [`Strategy::Isolated`] uses besides crashes, weighted by repetition.
+/// The kinds that [`FaultTiming::Isolated`] uses besides crashes, weighted by repetition.
 const OTHER_LASTING_KINDS: [FaultKind; 5] = [
     FaultKind::Pause,
     FaultKind::Pause,
@@ -59,20 +59,20 @@ const OTHER_LASTING_KINDS: [FaultKind; 5] = [
     FaultKind::CrashClient,
 ];
 
-/// The time without faults in which [`Strategy::AfterTakeover`] observes the servers, in microseconds.
+/// The time without faults in which [`FaultTiming::AfterTakeover`] observes the servers, in microseconds.
 const WARM_UP_US: u64 = 1_000_000;
 /// The number of times that a server must cause an event during the warm-up for it to count as part of its role.
 const MIN_ROLE_EVENTS: u64 = 3;
 
 /// The occurrences of one event at one node.
 #[derive(Clone, Copy, Default)]
-struct Occurrences {
+struct EventOccurrences {
     count: u64,
     last_us: u64,
 }
 
 /// The step that a fault follows.
-struct Trigger {
+struct FaultTrigger {
     at_us: u64,
     node: NodeId,
     /// The sender of the message that the step delivered.
@@ -81,39 +81,39 @@ struct Trigger {
 }
 
 /// A fault that has yet to be repaired.
-struct Outstanding {
+struct UnrepairedFault {
     victim: NodeId,
     end_us: u64,
     repair: Action,
 }
 
-struct Injector<'a> {
+struct FaultInjector<'a> {
     variant: &'a dyn Variant,
     settings: &'a Settings,
     nemesis: &'a Nemesis,
-    draws: Draws,
+    draws: RandomStream,
     run: Run,
     /// The time up to which the run has been simulated, in microseconds.
     now_us: u64,
-    events: VecMap<(&'static str, NodeId), Occurrences>,
+    events: VecMap<(&'static str, NodeId), EventOccurrences>,
     /// The outstanding faults, oldest first.
-    outstanding: Vec<Outstanding>,
+    outstanding: Vec<UnrepairedFault>,
     fault_count: u32,
 }
 
 /// Generates faults and their repairs, sorted by time. They keep to the seed, kinds, window, `max_down` and
 /// `max_faults` of `nemesis`, and every repair is within the window.
 pub(super) fn generate(
-    strategy: Strategy,
+    strategy: FaultTiming,
     (variant, settings): (&dyn Variant, &Settings),
     config: &SimConfig,
     nemesis: &Nemesis,
 ) -> Vec<ScheduledAction> {
-    let mut injector = Injector {
+    let mut injector = FaultInjector {
         variant,
         settings,
         nemesis,
-        draws: Draws::new(nemesis.seed, "targeted faults"),
+        draws: RandomStream::new(nemesis.seed, "targeted faults"),
         // Monitors only observe, so the run is the same without them.
         run: Run::new(Arc::new(SimConfig { properties: Vec::new(), ..config.clone() }), Vec::new()),
         now_us: 0,
@@ -123,9 +123,9 @@ pub(super) fn generate(
     };
     injector.advance(nemesis.window_us.start);
     match strategy {
-        Strategy::Isolated => injector.inject_isolated(),
-        Strategy::AfterEvent => injector.inject_after_events(),
-        Strategy::AfterTakeover => injector.inject_after_takeovers(),
+        FaultTiming::Isolated => injector.inject_isolated(),
+        FaultTiming::AfterEvent => injector.inject_after_events(),
+        FaultTiming::AfterTakeover => injector.inject_after_takeovers(),
     }
     injector.run.actions().to_vec()
 }
@@ -136,24 +136,26 @@ fn event_names(step: &Step) -> impl Iterator<Item = &'static str> {
     payloads.map(Payload::name).chain([step.kind.name()])
 }
 
-impl Injector<'_> {
+impl FaultInjector<'_> {
     fn inject_isolated(&mut self) {
         let window_us = self.nemesis.window_us.end - self.nemesis.window_us.start;
         while !self.is_finished() {
             let has_lab_faults = !self.lab_fault_victims().is_empty();
             let kind = match self.draws.in_range(0..4) {
-                0 | 1 if has_lab_faults => Kind::Lab,
-                0..=2 => Kind::Simulator(FaultKind::Crash),
-                _ => Kind::Simulator(self.draws.choose(&OTHER_LASTING_KINDS).unwrap_or(FaultKind::Pause)),
+                0 | 1 if has_lab_faults => InjectedFaultKind::Lab,
+                0..=2 => InjectedFaultKind::Simulator(FaultKind::Crash),
+                _ => InjectedFaultKind::Simulator(
+                    self.draws.choose(&OTHER_LASTING_KINDS).unwrap_or(FaultKind::Pause),
+                ),
             };
             let victims = match kind {
-                Kind::Lab => self.lab_fault_victims(),
-                Kind::Simulator(FaultKind::CrashClient) => self.run.config().clients.to_vec(),
-                Kind::Simulator(_) => self.run.config().servers.to_vec(),
+                InjectedFaultKind::Lab => self.lab_fault_victims(),
+                InjectedFaultKind::Simulator(FaultKind::CrashClient) => self.run.config().clients.to_vec(),
+                InjectedFaultKind::Simulator(_) => self.run.config().servers.to_vec(),
             };
             let duration_us = self.draws.in_range(window_us / 16..window_us / 3).max(1);
             if let Some(node) = self.draws.choose(&victims) {
-                let trigger = Trigger { at_us: self.now_us, node, from: None, sent: Vec::new() };
+                let trigger = FaultTrigger { at_us: self.now_us, node, from: None, sent: Vec::new() };
                 self.inject(kind, &trigger, duration_us, 1);
             }
             let quiet_us = self.draws.log_uniform(window_us / 256..window_us / 3);
@@ -193,7 +195,7 @@ impl Injector<'_> {
         let roles = self.role_events();
         let timeout_us = self.timeout_us();
         let mut kinds = self.choose_kinds(&[FaultKind::Crash, FaultKind::Partition]);
-        let uses_lab_faults = kinds.extract_if(.., |kind| *kind == Kind::Lab).count() > 0;
+        let uses_lab_faults = kinds.extract_if(.., |kind| *kind == InjectedFaultKind::Lab).count() > 0;
         let mut awaited = Vec::new();
         while !self.is_finished() {
             awaited.clear();
@@ -217,7 +219,12 @@ impl Injector<'_> {
                 self.inject(kind, &trigger, duration_us, if overlap_us > 0 { 2 } else { 1 });
             }
             if uses_lab_faults {
-                self.inject(Kind::Lab, &Trigger { at_us: self.now_us, ..trigger }, duration_us, 2);
+                self.inject(
+                    InjectedFaultKind::Lab,
+                    &FaultTrigger { at_us: self.now_us, ..trigger },
+                    duration_us,
+                    2,
+                );
             }
         }
     }
@@ -235,11 +242,11 @@ impl Injector<'_> {
     }
 
     /// Returns a random subset of the tolerated kinds among `candidates` and the lab's faults.
-    fn choose_kinds(&mut self, candidates: &[FaultKind]) -> Vec<Kind> {
+    fn choose_kinds(&mut self, candidates: &[FaultKind]) -> Vec<InjectedFaultKind> {
         let tolerated = candidates.iter().filter(|kind| self.nemesis.kinds.contains(kind));
-        let mut all: Vec<Kind> = tolerated.copied().map(Kind::Simulator).collect();
+        let mut all: Vec<InjectedFaultKind> = tolerated.copied().map(InjectedFaultKind::Simulator).collect();
         let first = self.draws.choose(&all);
-        all.push(Kind::Lab);
+        all.push(InjectedFaultKind::Lab);
         all.into_iter().filter(|_| self.draws.one_in(2)).chain(first).collect()
     }
 
@@ -270,7 +277,7 @@ impl Injector<'_> {
         &mut self,
         deadline_us: u64,
         is_awaited: impl Fn(&'static str, NodeId, u64) -> bool,
-    ) -> Option<Trigger> {
+    ) -> Option<FaultTrigger> {
         let deadline_us = deadline_us.min(self.nemesis.window_us.end);
         let (events, mut found) = (&mut self.events, None);
         while found.is_none() && self.run.len() < MAX_TRIAL_STEPS {
@@ -282,10 +289,14 @@ impl Injector<'_> {
                         let sent = step.sent.iter();
                         let ids =
                             sent.map(|sent| MessageId { from: node, to: sent.to, ordinal: sent.ordinal });
-                        found =
-                            Some(Trigger { at_us: step.at_us, node, from: step.from, sent: ids.collect() });
+                        found = Some(FaultTrigger {
+                            at_us: step.at_us,
+                            node,
+                            from: step.from,
+                            sent: ids.collect(),
+                        });
                     }
-                    *occurrences = Occurrences { count: occurrences.count + 1, last_us: step.at_us };
+                    *occurrences = EventOccurrences { count: occurrences.count + 1, last_us: step.at_us };
                 }
             });
             if played == 0 {
@@ -300,7 +311,13 @@ impl Injector<'_> {
 
     /// Injects a fault just after `trigger`, if it is possible and tolerated. The oldest faults are repaired first
     /// if more than `max_outstanding` would be outstanding.
-    fn inject(&mut self, kind: Kind, trigger: &Trigger, duration_us: u64, max_outstanding: usize) {
+    fn inject(
+        &mut self,
+        kind: InjectedFaultKind,
+        trigger: &FaultTrigger,
+        duration_us: u64,
+        max_outstanding: usize,
+    ) {
         self.advance(trigger.at_us);
         let at_us = self.now_us + 1;
         if self.is_finished() || at_us >= self.nemesis.window_us.end {
@@ -315,7 +332,7 @@ impl Injector<'_> {
             // Healing removes all partitions, so a new one replaces the last.
             let replaced = self.outstanding.extract_if(.., |fault| fault.repair == repair);
             immediate.extend(replaced.map(|fault| fault.repair));
-            self.outstanding.push(Outstanding { victim: trigger.node, end_us, repair });
+            self.outstanding.push(UnrepairedFault { victim: trigger.node, end_us, repair });
         }
         immediate.push(fault);
         self.schedule(at_us, immediate);
@@ -345,33 +362,33 @@ impl Injector<'_> {
     /// Returns a fault and its repair, given that the first `excess` outstanding faults are repaired before it.
     fn fault(
         &mut self,
-        kind: Kind,
-        trigger: &Trigger,
+        kind: InjectedFaultKind,
+        trigger: &FaultTrigger,
         duration_us: u64,
         excess: usize,
     ) -> Option<(Action, Option<Action>)> {
         let node = trigger.node;
         self.run.head().world.node(node).filter(|node| node.status == Status::Up)?;
         let kind = match kind {
-            Kind::Lab => {
+            InjectedFaultKind::Lab => {
                 let faults = self.lab_faults(node);
                 return self.draws.choose(&faults);
             }
-            Kind::Simulator(FaultKind::Crash | FaultKind::CrashClient) if node.is_client() => {
+            InjectedFaultKind::Simulator(FaultKind::Crash | FaultKind::CrashClient) if node.is_client() => {
                 FaultKind::CrashClient
             }
-            Kind::Simulator(FaultKind::CrashClient) => FaultKind::Crash,
-            Kind::Simulator(kind) => kind,
+            InjectedFaultKind::Simulator(FaultKind::CrashClient) => FaultKind::Crash,
+            InjectedFaultKind::Simulator(kind) => kind,
         };
         if !self.nemesis.kinds.contains(&kind) {
             return None;
         }
         let is_server_down =
-            |fault: &&Outstanding| matches!(fault.repair, Action::Restart(id) if !id.is_client());
+            |fault: &&UnrepairedFault| matches!(fault.repair, Action::Restart(id) if !id.is_client());
         let servers_down = self.outstanding.iter().skip(excess).filter(is_server_down).count();
         // A node that is down or paused would ignore the command that repairs it.
         let awaits_command =
-            |fault: &Outstanding| fault.victim == node && matches!(fault.repair, Action::Command { .. });
+            |fault: &UnrepairedFault| fault.victim == node && matches!(fault.repair, Action::Command { .. });
         let can_stop = !self.outstanding.iter().skip(excess).any(awaits_command);
         Some(match kind {
             FaultKind::Crash if servers_down >= self.nemesis.max_down => return None,

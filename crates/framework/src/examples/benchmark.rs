@@ -56,7 +56,7 @@ struct Datagram {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-struct Beat;
+struct SendTimer;
 
 impl Message for Datagram {
     fn name(&self) -> &'static str {
@@ -67,7 +67,7 @@ impl Message for Datagram {
     }
 }
 
-impl Timer for Beat {
+impl Timer for SendTimer {
     fn name(&self) -> &'static str {
         "beat"
     }
@@ -75,7 +75,7 @@ impl Timer for Beat {
 
 impl Protocol for BenchNode {
     type Message = Datagram;
-    type Timer = Beat;
+    type Timer = SendTimer;
     type Command = Uninhabited;
     type Reply = Uninhabited;
     type Note = Uninhabited;
@@ -84,7 +84,7 @@ impl Protocol for BenchNode {
 
     fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
         let after_us = fx.delay_us("first beat", 0..fx.params().1);
-        fx.set_timer(Beat, after_us);
+        fx.set_timer(SendTimer, after_us);
         Self { received: 0, sum: 0 }
     }
 
@@ -94,8 +94,8 @@ impl Protocol for BenchNode {
                 self.received += 1;
                 self.sum = self.sum.wrapping_add(body.serial);
             }
-            Input::Timer(Beat) => {
-                fx.set_timer(Beat, fx.params().1);
+            Input::Timer(SendTimer) => {
+                fx.set_timer(SendTimer, fx.params().1);
                 self.send_datagrams(fx);
             }
             Input::Command { body, .. } => match body {},

@@ -37,7 +37,7 @@ pub enum Severity {
 
 /// One entry of a replicated log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cell {
+pub struct LogCell {
     /// The label, shown if space permits.
     pub label: String,
     /// The epoch that determines the cell's tint.
@@ -69,7 +69,7 @@ pub struct NodeAppearance {
     /// The severity of the remark.
     pub severity: Severity,
     /// The newest entries of the node's replicated log, for the log table.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<LogCell>,
     /// The index of each cell, or `None` if the node has no replicated log.
     pub log_indices: Option<Vec<u64>>,
     /// The number of older cells omitted, so that a long log need not be listed for every frame.

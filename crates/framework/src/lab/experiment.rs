@@ -21,7 +21,7 @@ pub struct Experiment {
     /// Returns the schema of the experiment's settings.
     pub settings: fn() -> Vec<Setting>,
     /// Builds the series for the given settings, or explains why the settings are invalid.
-    pub series: fn(&Settings) -> Result<Vec<Series>, LocalizedText>,
+    pub series: fn(&Settings) -> Result<Vec<TrialSeries>, LocalizedText>,
     /// Whether the series are components of one total. If so, they use the same trials and their results add
     /// up.
     pub shares_trials: bool,
@@ -55,7 +55,7 @@ impl ExperimentStrings {
         self,
         trials: u64,
         settings: fn() -> Vec<Setting>,
-        series: fn(&Settings) -> Result<Vec<Series>, LocalizedText>,
+        series: fn(&Settings) -> Result<Vec<TrialSeries>, LocalizedText>,
     ) -> Experiment {
         let Self { id, title, question, method, source } = self;
         Experiment { id, title, question, method, source, trials, settings, series, shares_trials: false }
@@ -82,15 +82,15 @@ impl ProductPreset {
 }
 
 /// A set of trials with the same configuration.
-pub struct Series {
+pub struct TrialSeries {
     /// A language-neutral name, such as `150–155 ms` or `n = 5`.
     pub name: String,
     /// The unit of the samples.
-    pub measure: Measure,
+    pub measure: SampleUnit,
     /// The statistics to report, each with an optional reference value.
     pub statistics: Vec<ReportedStatistic>,
     /// Runs one trial with the given seed.
-    pub trial: Box<dyn Fn(u64) -> Sample + Send + Sync>,
+    pub trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>,
 }
 
 /// A statistic reported for a series.
@@ -116,7 +116,7 @@ impl ReportedStatistic {
 
 /// The unit of a series' samples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Measure {
+pub enum SampleUnit {
     /// Microseconds of virtual time, displayed as milliseconds.
     Time,
     /// A count, such as a number of messages.
@@ -125,7 +125,7 @@ pub enum Measure {
     Fraction,
 }
 
-impl Measure {
+impl SampleUnit {
     /// Formats `value` in the display unit, without the unit symbol.
     pub fn format(self, value: f64) -> String {
         let (value, digits) = match self {
@@ -157,7 +157,7 @@ pub struct ReferenceValue {
 
 /// The result of one trial.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Sample {
+pub enum TrialSample {
     /// An exact measurement.
     Value(f64),
     /// A lower bound: the trial was stopped before it finished.
@@ -166,7 +166,7 @@ pub enum Sample {
     Discarded,
 }
 
-impl Sample {
+impl TrialSample {
     /// Returns the exact value or its lower bound.
     pub const fn lower_bound(self) -> Option<f64> {
         match self {

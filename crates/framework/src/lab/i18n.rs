@@ -1,8 +1,8 @@
 //! Localised text, and the simulator strings that the page and the CLI share.
 
 use faultscope_sim::{
-    Action, ActiveFault, FaultKind, InboxOrder, Latency, LatencyDistribution, Links, NodeAction, ParseError,
-    ParseErrorKind, PropertyKind, Status, StepKind,
+    Action, ActiveFault, FaultKind, InboxOrder, Latency, LatencyDistribution, LinkSelector, NodeAction,
+    ParseError, ParseErrorKind, PropertyKind, Status, StepKind,
 };
 
 use crate::strings;
@@ -294,11 +294,11 @@ pub fn describe_action(action: &Action, lang: Lang) -> String {
     }
 }
 
-fn links_label(links: Links, lang: Lang) -> String {
+fn links_label(links: LinkSelector, lang: Lang) -> String {
     match links {
-        Links::All => strings::ALL_LINKS.get(lang).to_owned(),
-        Links::One { from, to } => format!("{from}→{to}"),
-        Links::Zones { from, to } => format!("z{}→z{}", from + 1, to + 1),
+        LinkSelector::All => strings::ALL_LINKS.get(lang).to_owned(),
+        LinkSelector::One { from, to } => format!("{from}→{to}"),
+        LinkSelector::Zones { from, to } => format!("z{}→z{}", from + 1, to + 1),
     }
 }
 

@@ -10,7 +10,7 @@ use crate::strings;
 
 /// One count in the summary of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Figure {
+pub struct ImpactCount {
     /// The key in JSON output.
     pub id: &'static str,
     /// The display name, in lowercase.
@@ -27,7 +27,7 @@ pub trait ImpactMeter {
     fn observe(&mut self, world: &World, step: &Step);
 
     /// Returns the figures, given the world after the last step.
-    fn figures(&self, world: &World) -> Vec<Figure>;
+    fn figures(&self, world: &World) -> Vec<ImpactCount>;
 }
 
 /// A meter of the requests that failed.
@@ -52,9 +52,9 @@ impl ImpactMeter for FailedRequests {
         }
     }
 
-    fn figures(&self, _: &World) -> Vec<Figure> {
+    fn figures(&self, _: &World) -> Vec<ImpactCount> {
         let label = strings::IMPACT_REQUESTS_FAILED;
-        vec![Figure { id: "requests_failed", label, count: self.failed, total: self.completed }]
+        vec![ImpactCount { id: "requests_failed", label, count: self.failed, total: self.completed }]
     }
 }
 
@@ -78,12 +78,12 @@ impl<W: Ord> ImpactMeter for LostWrites<W> {
         self.acknowledged.extend((self.acknowledged_in)(step));
     }
 
-    fn figures(&self, world: &World) -> Vec<Figure> {
+    fn figures(&self, world: &World) -> Vec<ImpactCount> {
         let Some(mut stored) = (self.stored_in)(world) else { return Vec::new() };
         sort(&mut stored);
         let count =
             self.acknowledged.iter().filter(|write| stored.binary_search(write).is_err()).count() as u64;
         let total = self.acknowledged.len() as u64;
-        vec![Figure { id: "writes_lost", label: strings::IMPACT_WRITES_LOST, count, total }]
+        vec![ImpactCount { id: "writes_lost", label: strings::IMPACT_WRITES_LOST, count, total }]
     }
 }

@@ -1,8 +1,8 @@
 //! The interface that labs implement: the [`model::LabModel`] trait and the metadata in [`Lab`].
 
 pub mod appearance;
-pub mod builder;
-pub mod console;
+pub mod cli_tool;
+pub mod config_builder;
 pub mod control;
 pub mod diagram;
 pub mod experiment;
@@ -11,11 +11,11 @@ pub mod impact;
 pub mod linearizability;
 pub mod metric;
 pub mod model;
+pub mod on_call_console;
 pub mod open_error;
 pub mod request_liveness;
 pub mod schema;
 pub mod text_setting;
-pub mod tool;
 pub mod units;
 
 use std::sync::Arc;
@@ -27,16 +27,16 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value};
 
-use self::console::Console;
 use self::experiment::{Experiment, ProductPreset};
+use self::on_call_console::OnCallConsole;
 use self::request_liveness::StallReason;
 use crate::lab::appearance::{LegendSymbol, NodeAppearance};
+use crate::lab::cli_tool::Tool;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
 use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
-use crate::lab::tool::Tool;
 use crate::strings;
 
 /// A group of related labs. Families are declared in home page order.
@@ -588,7 +588,7 @@ pub trait Variant: Sync {
     fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity>;
 
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
-    fn console(&self, world: &World, lang: Lang) -> Option<Console>;
+    fn console(&self, world: &World, lang: Lang) -> Option<OnCallConsole>;
 
     /// Returns a node's name, such as "Bank A", or an empty string if it is known only by its id. The name must
     /// not change during a run, even while the node is down. A name that several nodes share, such as "Client",

@@ -8,11 +8,11 @@ use faultscope_sim::{
 use serde_json::{Map, Value};
 
 use crate::lab::appearance::NodeAppearance;
-use crate::lab::console::Console;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
 use crate::lab::i18n::Lang;
 use crate::lab::impact::ImpactMeter;
+use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
 use crate::lab::{
@@ -157,7 +157,7 @@ pub trait LabModel: Sync {
     }
 
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
-    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<Console> {
+    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<OnCallConsole> {
         let _ = (world, lang);
         None
     }
@@ -324,7 +324,7 @@ impl<M: LabModel> Variant for VariantRow<M> {
         self.model.conserved_quantity(node.into())
     }
 
-    fn console(&self, world: &World, lang: Lang) -> Option<Console> {
+    fn console(&self, world: &World, lang: Lang) -> Option<OnCallConsole> {
         self.model.console(world.into(), lang)
     }
 

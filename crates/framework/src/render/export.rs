@@ -41,14 +41,14 @@ use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::impact::Figure;
+use crate::lab::impact::ImpactCount;
 use crate::lab::schema::SettingValue;
 use crate::lab::units::format_seconds;
 use crate::render::diagram;
-use crate::render::spacetime::{self, Window};
+use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 use crate::strings;
 
@@ -63,7 +63,7 @@ pub fn run_file(session: &Session) -> String {
 /// Returns [`spacetime::TooManySteps`] if the window has too many steps.
 pub fn spacetime(
     session: &Session,
-    window: Window,
+    window: TimeWindow,
     options: &spacetime::SpacetimeOptions,
     theme: Theme,
 ) -> Result<String, spacetime::TooManySteps> {
@@ -78,9 +78,9 @@ pub fn spacetime(
 /// Returns [`spacetime::TooManySteps`] if the window has too many steps.
 pub fn spacetime_with_cut(
     session: &Session,
-    window: Window,
+    window: TimeWindow,
     options: &spacetime::SpacetimeOptions,
-    frontier: &spacetime::Frontier,
+    frontier: &spacetime::CutFrontier,
     theme: Theme,
 ) -> Result<String, spacetime::TooManySteps> {
     let scene = spacetime::render_with_cut(session, window, options, frontier)?;
@@ -97,8 +97,8 @@ fn svg_options(lang: Lang) -> SvgOptions<'static> {
 ///
 /// # Errors
 /// If the output cannot be written.
-pub fn events(session: &Session, span: impl Into<Span>, out: &mut dyn Write) -> io::Result<()> {
-    let Span { first, last } = span.into().clamp_to(session);
+pub fn events(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
+    let StepRange { first, last } = span.into().clamp_to(session);
     write_line(out, &header(session, last))?;
     let mut clocks = VectorClocks::default();
     try_for_each_step(session, 1, last, |sim_state, step| {
@@ -111,8 +111,8 @@ pub fn events(session: &Session, span: impl Into<Span>, out: &mut dyn Write) -> 
 ///
 /// # Errors
 /// If the output cannot be written.
-pub fn states(session: &Session, span: impl Into<Span>, out: &mut dyn Write) -> io::Result<()> {
-    let Span { first, last } = span.into().clamp_to(session);
+pub fn states(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
+    let StepRange { first, last } = span.into().clamp_to(session);
     let before = session.run().state_after(first - 1);
     let ids = before.world.nodes().map(|node| node.id);
     let mut last_written: collections::VecMap<NodeId, Value> =
@@ -146,7 +146,7 @@ pub fn states(session: &Session, span: impl Into<Span>, out: &mut dyn Write) -> 
 ///
 /// # Errors
 /// If the output cannot be written.
-pub fn history(session: &Session, span: impl Into<Span>, out: &mut dyn Write) -> io::Result<()> {
+pub fn history(session: &Session, span: impl Into<StepRange>, out: &mut dyn Write) -> io::Result<()> {
     for call in calls(session, span.into().clamp_to(session)) {
         write_line(out, &call.to_json())?;
     }
@@ -300,7 +300,7 @@ fn node_state(session: &Session, sim_state: &SimState, id: NodeId) -> Option<Val
 }
 
 /// A command and its reply, if any.
-struct Call {
+struct ClientCall {
     client: NodeId,
     body: Payload,
     call_us: u64,
@@ -310,7 +310,7 @@ struct Call {
 /// Field names reserved by the history format.
 const CALL_FIELDS: [&str; 6] = ["client", "op", "call_us", "return_us", "result", "status"];
 
-impl Call {
+impl ClientCall {
     fn to_json(&self) -> Value {
         let mut fields = Map::new();
         fields.insert("client".into(), self.client.to_string().into());
@@ -357,13 +357,14 @@ const fn outcome_name(outcome: Outcome) -> &'static str {
     }
 }
 
-fn calls(session: &Session, span: Span) -> Vec<Call> {
-    let mut calls: collections::VecMap<u64, Call> = collections::VecMap::new();
+fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
+    let mut calls: collections::VecMap<u64, ClientCall> = collections::VecMap::new();
     session.run().replay(span.first, span.last, |_, step| {
         let (Some(op), Some(body), Some(node)) = (step.op, &step.body, step.node) else { return };
         match step.kind {
             StepKind::Command => {
-                let call = Call { client: node, body: body.clone(), call_us: step.at_us, returned: None };
+                let call =
+                    ClientCall { client: node, body: body.clone(), call_us: step.at_us, returned: None };
                 calls.insert(op, call);
             }
             StepKind::Reply => {
@@ -379,7 +380,7 @@ fn calls(session: &Session, span: Span) -> Vec<Call> {
 
 /// A run's counters and verdicts.
 #[derive(Clone)]
-pub struct Summary {
+pub struct RunSummary {
     lab: &'static Lab,
     /// The run spec.
     pub run: String,
@@ -396,7 +397,7 @@ pub struct Summary {
     /// The number of replies by outcome.
     pub replies: collections::VecMap<&'static str, u64>,
     /// The lab's own figures for the damage done by the last step.
-    pub impact: Vec<Figure>,
+    pub impact: Vec<ImpactCount>,
     /// The client that went longest between two successful replies, and that time in microseconds.
     pub longest_gap: Option<(NodeId, u64)>,
     /// The result for each property at the last step.
@@ -406,7 +407,7 @@ pub struct Summary {
 }
 
 /// Summarises the first `last` steps.
-pub fn summary(session: &Session, last: u64) -> Summary {
+pub fn summary(session: &Session, last: u64) -> RunSummary {
     let last = last.min(session.len());
     let mut messages: collections::VecMap<&'static str, (u64, u64)> = collections::VecMap::new();
     let (mut commands, mut replies) = (0, collections::VecMap::new());
@@ -444,7 +445,7 @@ pub fn summary(session: &Session, last: u64) -> Summary {
     let is_over = is_whole && !session.run().has_pending_action();
     let context = (session.variant(), session.settings());
     let result = |property: &Property| PropertyResult::new(context, property, &sim_state, end_us, is_over);
-    Summary {
+    RunSummary {
         lab: session.lab(),
         run: session.spec_without_cursor().to_string(),
         steps: last,
@@ -469,7 +470,7 @@ pub const fn property_kind_name(mode: PropertyKind) -> &'static str {
     }
 }
 
-impl Summary {
+impl RunSummary {
     /// Returns the summary as a JSON object.
     pub fn to_json(&self) -> Value {
         let messages: Map<String, Value> = self
@@ -504,7 +505,7 @@ impl Summary {
             })
             .collect();
         let mut impact = Map::new();
-        for Figure { id, count, total, .. } in &self.impact {
+        for ImpactCount { id, count, total, .. } in &self.impact {
             impact.insert((*id).to_owned(), json!({"count": count, "total": total}));
         }
         if let Some((client, gap_us)) = self.longest_gap {
@@ -527,7 +528,7 @@ impl Summary {
     pub fn format(&self, lang: Lang) -> String {
         let mut lines = vec![self.format_field(strings::SUMMARY_RESULT, self.format_result(lang), lang)];
         lines.extend(assumptions::summarize(&self.assumption_violations, lang));
-        for Figure { label, count, total, .. } in &self.impact {
+        for ImpactCount { label, count, total, .. } in &self.impact {
             let values = [("count", &*count.to_string()), ("total", &*total.to_string())];
             lines.push(self.format_field(*label, strings::SUMMARY_SHARE.fill(lang, &values), lang));
         }

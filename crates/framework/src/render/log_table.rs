@@ -5,7 +5,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 use faultscope_sim::Status;
 
-use crate::lab::appearance::{Cell, MAX_VISIBLE_CELLS};
+use crate::lab::appearance::{LogCell, MAX_VISIBLE_CELLS};
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -26,7 +26,7 @@ pub struct LogRow {
     /// Whether the server is down, in which case the row shows its durable state.
     pub is_down: bool,
     /// The entry at each index, or `None` if the server lacks it.
-    pub cells: Vec<Option<Cell>>,
+    pub cells: Vec<Option<LogCell>>,
     /// The server's commit index. `None` if the lab marks commitment per cell.
     pub committed: Option<u64>,
 }

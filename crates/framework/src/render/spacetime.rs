@@ -18,23 +18,23 @@ mod navigation;
 mod panel;
 
 pub use cone::{CausalCone, cone, describe_cone};
-pub use density::{Density, density, sampled};
+pub use density::{MessageDensity, density, sampled};
 pub use draw::{LanePlacement, THIN_LANE_HEIGHT, place_lanes, total_height};
 use faultscope_scene::Scene;
-pub use frontier::{CrossingMessage, CutState, Frontier, draw_frontier};
+pub use frontier::{CrossingMessage, CutFrontier, CutState, draw_frontier};
 pub use lane_layout::{LaneLayout, LaneRow};
 pub use lanes::natural_order;
 pub use model::{
-    Chart, Intervention, InterventionEffect, Lane, LaneSegment, Mark, MarkKind, MessageArrow, MessageOutcome,
-    chart,
+    EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, MessageOutcome,
+    SpacetimeChart, chart,
 };
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
-pub use panel::{Content, PanelOptions, panel};
+pub use panel::{PanelContent, PanelOptions, panel};
 
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 use crate::strings;
 
 /// The maximum number of steps in one diagram. More would be unreadable and slow to paint.
@@ -42,7 +42,7 @@ pub const MAX_STEPS: u64 = 4_000;
 
 /// An inclusive range of virtual time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Window {
+pub struct TimeWindow {
     /// The start, in microseconds.
     pub from_us: u64,
     /// The end, in microseconds.
@@ -68,7 +68,7 @@ fn round_up(number: u64) -> u64 {
     }
 }
 
-impl Window {
+impl TimeWindow {
     /// Returns the length in microseconds, which is at least 1.
     pub fn length_us(self) -> u64 {
         self.until_us.saturating_sub(self.from_us).max(1)
@@ -99,7 +99,7 @@ impl Window {
 
     /// Returns the number of simulated steps in the window.
     pub fn steps(self, session: &Session) -> u64 {
-        let span = Span::from_times(session, self.from_us, self.until_us);
+        let span = StepRange::from_times(session, self.from_us, self.until_us);
         (span.last + 1).saturating_sub(span.first)
     }
 
@@ -152,7 +152,11 @@ impl TooManySteps {
 ///
 /// # Errors
 /// Returns [`TooManySteps`] if the window has more than [`MAX_STEPS`] steps.
-pub fn render(session: &Session, window: Window, options: &SpacetimeOptions) -> Result<Scene, TooManySteps> {
+pub fn render(
+    session: &Session,
+    window: TimeWindow,
+    options: &SpacetimeOptions,
+) -> Result<Scene, TooManySteps> {
     let chart = chart(session, window, options.lang)?;
     let cone = options.cone_step.map(|step| cone(session, step, window));
     Ok(draw::scene(session, &chart, cone.as_ref(), options, None))
@@ -164,9 +168,9 @@ pub fn render(session: &Session, window: Window, options: &SpacetimeOptions) -> 
 /// Returns [`TooManySteps`] if the window has more than [`MAX_STEPS`] steps.
 pub fn render_with_cut(
     session: &Session,
-    window: Window,
+    window: TimeWindow,
     options: &SpacetimeOptions,
-    frontier: &Frontier,
+    frontier: &CutFrontier,
 ) -> Result<Scene, TooManySteps> {
     let chart = chart(session, window, options.lang)?;
     Ok(draw::scene(session, &chart, None, options, Some(frontier)))
@@ -175,14 +179,14 @@ pub fn render_with_cut(
 /// Maps a virtual time to an x coordinate in the diagram that [`render`] draws. Times outside the window are
 /// extrapolated.
 #[must_use]
-pub fn x_at(session: &Session, window: Window, options: &SpacetimeOptions, at_us: u64) -> f64 {
+pub fn x_at(session: &Session, window: TimeWindow, options: &SpacetimeOptions, at_us: u64) -> f64 {
     x_within(window, (draw::lanes_left(session, options.lang), options.width - draw::RIGHT_MARGIN), at_us)
 }
 
 /// Maps a virtual time to an x coordinate between `left` and `right`. Times outside the window are
 /// extrapolated.
 #[must_use]
-pub fn x_within(window: Window, (left, right): (f64, f64), at_us: u64) -> f64 {
+pub fn x_within(window: TimeWindow, (left, right): (f64, f64), at_us: u64) -> f64 {
     let since_us = at_us as f64 - window.from_us as f64;
     left + since_us / window.length_us() as f64 * (right - left)
 }
@@ -196,11 +200,11 @@ mod tests {
     fn window_holds_about_the_requested_steps() {
         let mut session = open("ball:again;r1;s7").unwrap();
         session.play_ahead(5_000_000, 100_000);
-        let window = Window::fitting_steps(&session, 100);
+        let window = TimeWindow::fitting_steps(&session, 100);
         assert_eq!(window.from_us, 0, "{window:?}");
         for at_us in [1_000_000, 2_500_000, 5_000_000] {
             session.seek_time(at_us);
-            let window = Window::fitting_steps(&session, 100);
+            let window = TimeWindow::fitting_steps(&session, 100);
             assert!(window.contains(at_us), "{window:?}");
             assert!((50..500).contains(&window.steps(&session)), "{window:?} has {}", window.steps(&session));
             assert_eq!(round_up(window.length_us()), window.length_us());

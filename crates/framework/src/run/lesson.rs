@@ -73,7 +73,7 @@
 //!   (10 s by default), and each `allow VERB TIMES` a budget. Restart, resume, heal and release are free. The
 //!   `solve until …` and `solve do …` lines form one solution; tests check that it succeeds and that doing
 //!   nothing fails. The `explanation` is shown once the goal is reached by any means.
-//! - `hide-diagram`: shows only the on-call [`Console`](crate::lab::console::Console) instead of the diagram,
+//! - `hide-diagram`: shows only the on-call [`Console`](crate::lab::on_call_console::OnCallConsole) instead of the diagram,
 //!   until the goal is reached or the reader gives up.
 //!
 //! An `until` fails the lesson after 60 s of virtual time or 200,000 steps.

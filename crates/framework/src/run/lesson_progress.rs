@@ -10,7 +10,7 @@ use faultscope_sim::RunSpec;
 use crate::lab::Lab;
 use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, Player, Question};
-use crate::run::playback::{Pace, Transition};
+use crate::run::playback::{CursorTransition, Pace};
 use crate::run::session::Session;
 
 /// The prefix of the link token that names a lesson and step, as in `story_first-election_2`.
@@ -34,12 +34,12 @@ pub struct LessonProgress {
     is_diagram_revealed: bool,
     has_ended: bool,
     /// The questions not yet answered and the goals not yet solved, from the step at which the lesson opened.
-    open_tasks: Vec<Task>,
+    open_tasks: Vec<LessonTask>,
 }
 
 /// A question or goal, identified by its step's index.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Task {
+enum LessonTask {
     Question(usize),
     Goal(usize),
 }
@@ -48,8 +48,8 @@ impl LessonProgress {
     fn new(player: Player) -> Self {
         let mut open_tasks = Vec::new();
         for (index, step) in player.lesson().steps.iter().enumerate().skip(player.position().unwrap_or(0)) {
-            open_tasks.extend(step.question.is_some().then_some(Task::Question(index)));
-            open_tasks.extend(step.goal.is_some().then_some(Task::Goal(index)));
+            open_tasks.extend(step.question.is_some().then_some(LessonTask::Question(index)));
+            open_tasks.extend(step.goal.is_some().then_some(LessonTask::Goal(index)));
         }
         Self {
             player,
@@ -70,7 +70,7 @@ impl LessonProgress {
         *self = Self { open_tasks: std::mem::take(&mut self.open_tasks), ..Self::new(self.player.clone()) };
     }
 
-    fn complete_task(&mut self, task: Task) {
+    fn complete_task(&mut self, task: LessonTask) {
         self.open_tasks.retain(|open| *open != task);
     }
 
@@ -84,7 +84,7 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the lesson cannot be parsed or played.
-    pub fn begin(lab: &'static Lab, text: &str) -> Result<(Session, Self, Transition), LessonError> {
+    pub fn begin(lab: &'static Lab, text: &str) -> Result<(Session, Self, CursorTransition), LessonError> {
         let (mut session, player) = Player::new(lab, &Lesson::parse(text)?)?;
         let mut progress = Self::new(player);
         let transition = progress.next(&mut session)?;
@@ -132,7 +132,7 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the step cannot be played.
-    pub fn next(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+    pub fn next(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.next(session)?;
         self.reset_step();
         Ok(self.player.transition(session).with_lead_in())
@@ -142,7 +142,11 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if a step cannot be played.
-    pub fn go_to_step(&mut self, index: usize, session: &mut Session) -> Result<Transition, LessonError> {
+    pub fn go_to_step(
+        &mut self,
+        index: usize,
+        session: &mut Session,
+    ) -> Result<CursorTransition, LessonError> {
         while self.position() > index && self.player.back(session)? {}
         while self.position() < index && self.player.next(session)? {}
         self.reset_step();
@@ -153,7 +157,7 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the run cannot be restored.
-    pub fn replay_step(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+    pub fn replay_step(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.restore(session)?;
         self.is_in_transition = true;
         self.is_diagram_revealed = false;
@@ -167,7 +171,7 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the solution fails.
-    pub fn solve(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+    pub fn solve(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         let Some(transition) = self.player.solve(session)? else { return self.replay_step(session) };
         self.is_solution_shown = true;
         Ok(transition)
@@ -188,11 +192,11 @@ impl LessonProgress {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the run cannot be restored.
-    pub fn back(&mut self, session: &mut Session) -> Result<Transition, LessonError> {
+    pub fn back(&mut self, session: &mut Session) -> Result<CursorTransition, LessonError> {
         self.player.back(session)?;
         session.discard_future();
         self.reset_step();
-        Ok(Transition::new(session.run(), session.cursor_position(), &[], Pace::Instant))
+        Ok(CursorTransition::new(session.run(), session.cursor_position(), &[], Pace::Instant))
     }
 
     /// Records that the transition has ended or was interrupted.
@@ -229,7 +233,7 @@ impl LessonProgress {
     pub fn choose(&mut self, choice: usize) {
         self.choice = Some(choice);
         self.reveal();
-        self.complete_task(Task::Question(self.position()));
+        self.complete_task(LessonTask::Question(self.position()));
     }
 
     /// Reveals the correct answer.
@@ -313,7 +317,7 @@ impl LessonProgress {
             self.goal_status = self.player.evaluate_goal_from(session, if is_same_past { step } else { 0 });
             self.last_checked = (session.step(), session.world().fingerprint());
             if !self.has_open_goal() && !self.is_solution_shown {
-                self.complete_task(Task::Goal(self.position()));
+                self.complete_task(LessonTask::Goal(self.position()));
             }
         }
     }
@@ -360,7 +364,7 @@ mod tests {
     use crate::run::playback::{Playback, PlaybackTarget, TickOutcome};
 
     /// Plays a transition to its end, frame by frame.
-    fn play(transition: Transition, progress: &mut LessonProgress, session: &mut Session) {
+    fn play(transition: CursorTransition, progress: &mut LessonProgress, session: &mut Session) {
         let mut playback = Playback::default();
         playback.set_target(PlaybackTarget::Transition(transition));
         while playback.advance_by(session, 16_000, 0) == TickOutcome::Advanced {

@@ -148,7 +148,7 @@ fn checksum(text: &str) -> [u8; 2] {
 
 /// The model's prediction for the next bit.
 #[derive(Clone, Copy)]
-struct Prediction {
+struct BitPrediction {
     /// The bit's index in the character, from 6 down to 0.
     bit_index: u8,
     /// The probability of a 1, scaled by 65,536 and strictly between the extremes.
@@ -176,12 +176,12 @@ impl ContextModel {
     }
 
     /// Codes one 7-bit character, calling `bit` for each bit, most significant first.
-    fn code(&mut self, mut bit: impl FnMut(Prediction) -> u8) -> u8 {
+    fn code(&mut self, mut bit: impl FnMut(BitPrediction) -> u8) -> u8 {
         let mut node = 1_u32;
         for index in (0..7).rev() {
             let slots: [usize; 3] =
                 std::array::from_fn(|order| slot(self.history & CONTEXT_MASKS[order], node));
-            let coded = bit(Prediction { bit_index: index, probability: self.predict(slots) });
+            let coded = bit(BitPrediction { bit_index: index, probability: self.predict(slots) });
             for (table, slot) in self.tables.iter_mut().zip(slots) {
                 update_probability(&mut table[slot], coded != 0);
             }

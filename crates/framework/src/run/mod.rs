@@ -12,5 +12,5 @@ pub mod link_recovery;
 pub mod playback;
 pub mod predicate;
 pub mod session;
-pub mod span;
+pub mod step_range;
 pub mod vector_clock;

@@ -1,7 +1,7 @@
 //! Playback: moves a session's cursor towards a target as real time passes.
 //!
 //! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing, running to a
-//! condition and an animated [`Transition`]. The caller supplies elapsed time, so no clock is read.
+//! condition and an animated [`CursorTransition`]. The caller supplies elapsed time, so no clock is read.
 
 use faultscope_sim::{Run, StepKind};
 
@@ -28,7 +28,7 @@ pub enum PlaybackTarget {
     /// Searches for a matching step, one batch per frame, and jumps to it.
     Search(ForwardSearch),
     /// Animates to a position at a watchable pace.
-    Transition(Transition),
+    Transition(CursorTransition),
 }
 
 /// The result of advancing playback.
@@ -206,8 +206,8 @@ const REAL_US_PER_INSTANT_STEP: u64 = 250_000;
 
 /// An animated cursor movement of a few seconds that slows down as it approaches each waypoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Transition {
-    segments: Vec<Segment>,
+pub struct CursorTransition {
+    segments: Vec<TransitionSegment>,
     /// The index of the segment being played.
     current: usize,
     elapsed_us: u64,
@@ -216,14 +216,14 @@ pub struct Transition {
 
 /// A constant-speed part of a transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Segment {
+struct TransitionSegment {
     from: CursorPosition,
     to: CursorPosition,
     real_us: u64,
     is_fast_forward: bool,
 }
 
-impl Transition {
+impl CursorTransition {
     /// Creates a transition that starts at `from`, visits the waypoints in order and ends at the last.
     /// The pace follows the messages in `run`, which should be simulated up to the last waypoint.
     pub fn new(run: &Run, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
@@ -235,7 +235,12 @@ impl Transition {
                 push_approach_segments(&mut segments, run, previous, waypoint, latency_us);
             } else if waypoint.step > previous.step {
                 let real_us = (waypoint.step - previous.step).saturating_mul(REAL_US_PER_INSTANT_STEP);
-                segments.push(Segment { from: previous, to: waypoint, real_us, is_fast_forward: false });
+                segments.push(TransitionSegment {
+                    from: previous,
+                    to: waypoint,
+                    real_us,
+                    is_fast_forward: false,
+                });
             } else {
                 continue;
             }
@@ -254,8 +259,9 @@ impl Transition {
     /// Delays the movement, if there is any, so that the reader can start on the accompanying text.
     #[must_use]
     pub fn with_lead_in(mut self) -> Self {
-        if let Some(&Segment { from, .. }) = self.segments.first() {
-            self.segments.insert(0, Segment { from, to: from, real_us: LEAD_IN_US, is_fast_forward: false });
+        if let Some(&TransitionSegment { from, .. }) = self.segments.first() {
+            self.segments
+                .insert(0, TransitionSegment { from, to: from, real_us: LEAD_IN_US, is_fast_forward: false });
         }
         self
     }
@@ -300,7 +306,7 @@ fn slow_motion_us(run: &Run, to: CursorPosition, latency_us: u64) -> u64 {
 
 /// Appends segments that decelerate towards `to`: each halves the remaining distance in the same real time.
 fn push_approach_segments(
-    segments: &mut Vec<Segment>,
+    segments: &mut Vec<TransitionSegment>,
     run: &Run,
     from: CursorPosition,
     to: CursorPosition,
@@ -309,7 +315,7 @@ fn push_approach_segments(
     let distance_us = to.now_us - from.now_us;
     let near_us = slow_motion_us(run, to, latency_us).min(distance_us);
     let first = segments.len();
-    let mut segment = Segment {
+    let mut segment = TransitionSegment {
         from,
         to,
         real_us: (near_us as u128 * u128::from(REAL_US_PER_LATENCY) / u128::from(latency_us)) as u64,
@@ -320,13 +326,18 @@ fn push_approach_segments(
         segment.from = CursorPosition { now_us: to.now_us - far_us, ..from };
         segments.push(segment);
         far_us = far_us.saturating_mul(2).min(distance_us);
-        segment = Segment { from, to: segment.from, real_us: REAL_US_PER_DOUBLING, is_fast_forward: true };
+        segment = TransitionSegment {
+            from,
+            to: segment.from,
+            real_us: REAL_US_PER_DOUBLING,
+            is_fast_forward: true,
+        };
     }
     segments.push(segment);
     segments[first..].reverse();
 }
 
-impl Segment {
+impl TransitionSegment {
     /// Moves the cursor to its interpolated position within the segment.
     fn seek(&self, session: &mut Session, elapsed_us: u64) {
         let lerp = |from: u64, to: u64| {
@@ -372,7 +383,7 @@ mod tests {
         session.seek_step(step);
         let end = session.cursor_position();
         session.seek_step(0);
-        let transition = Transition::new(session.run(), session.cursor_position(), &[end], pace);
+        let transition = CursorTransition::new(session.run(), session.cursor_position(), &[end], pace);
         let mut playback = Playback::default();
         playback.set_target(PlaybackTarget::Transition(transition));
         (playback, end)
@@ -445,7 +456,8 @@ mod tests {
     fn transition_waits_then_fast_forwards_and_can_be_paused() {
         let mut session = open_session();
         let (mut playback, end) = start_transition(&mut session, 90, Pace::Normal);
-        let transition = Transition::new(session.run(), session.cursor_position(), &[end], Pace::Normal);
+        let transition =
+            CursorTransition::new(session.run(), session.cursor_position(), &[end], Pace::Normal);
         playback.set_target(PlaybackTarget::Transition(transition.with_lead_in()));
         playback.advance_by(&mut session, LEAD_IN_US - 1, RATE);
         assert_eq!((session.step(), playback.is_fast_forwarding()), (0, false));

@@ -7,7 +7,7 @@ mod branch_state;
 mod branches;
 mod node_names;
 mod random_faults;
-mod until;
+mod run_until;
 
 use std::sync::Arc;
 
@@ -24,10 +24,10 @@ use faultscope_sim::{
 pub use node_names::NodeName;
 pub(crate) use node_names::push_name;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
+pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
-pub use until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 
-use crate::lab::builder::{
+use crate::lab::config_builder::{
     build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
     validate_actions,
 };
@@ -683,7 +683,7 @@ impl Session {
     }
 
     /// Returns a node's state at the cursor and the changes made by its latest step.
-    pub fn inspect(&self, id: NodeId) -> Option<Inspection> {
+    pub fn inspect(&self, id: NodeId) -> Option<NodeInspection> {
         let world = self.world();
         let node = world.node(id)?;
         let current_state = self.variant.state(node);
@@ -703,10 +703,10 @@ impl Session {
                     .get(&key)
                     .filter(|&previous| changed_at > 0 && *previous != value)
                     .cloned();
-                Field { label: self.lab.field_label(&key).to_owned(), key, value, previous }
+                StateField { label: self.lab.field_label(&key).to_owned(), key, value, previous }
             })
             .collect();
-        Some(Inspection { node: id, changed_at, fields })
+        Some(NodeInspection { node: id, changed_at, fields })
     }
 }
 
@@ -727,18 +727,18 @@ pub struct EventRow {
 
 /// A node's state and its latest changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Inspection {
+pub struct NodeInspection {
     /// The inspected node.
     pub node: NodeId,
     /// The node's latest step, or 0 before its first.
     pub changed_at: u64,
     /// The state fields, in the order that the lab defines.
-    pub fields: Vec<Field>,
+    pub fields: Vec<StateField>,
 }
 
 /// A field of a node's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Field {
+pub struct StateField {
     /// The key used in traces.
     pub key: String,
     /// The display label, spelled as in the paper.

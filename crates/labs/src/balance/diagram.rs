@@ -11,13 +11,13 @@ use faultscope_framework::lab::diagram::{
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{
-    BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, Checks, Job, Message, Params,
-    REGISTRY, SERVER, Status,
+    BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, HealthChecking, Job, Message,
+    Params, REGISTRY, SERVER, Status,
 };
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
 
-use super::history::{BalanceHistory, MAX_SPAN_US};
+use super::diagram_history::{BalanceHistory, MAX_SPAN_US};
 use super::{Node, World, state, strings};
 
 const FIRST_ATTEMPT: Tint = Tint::owner(0);
@@ -221,10 +221,10 @@ fn draw_table(balancer: &Balancer, params: &Params, widgets: &mut Widgets<'_>, m
             ColorToken::InkSoft,
         );
         let heading = match params.checks {
-            Checks::Active | Checks::Both => strings::FAILED_CHECKS,
-            Checks::Passive => strings::FAILED_REQUESTS,
-            Checks::Registry => strings::CACHED_LIST,
-            Checks::None => strings::NO_CHECKS,
+            HealthChecking::Active | HealthChecking::Both => strings::FAILED_CHECKS,
+            HealthChecking::Passive => strings::FAILED_REQUESTS,
+            HealthChecking::Registry => strings::CACHED_LIST,
+            HealthChecking::None => strings::NO_CHECKS,
         };
         widgets.text(health, heading.get(lang), font::CAPTION, ColorToken::InkSoft);
     }
@@ -256,9 +256,9 @@ fn draw_health(backend: &Backend, params: &Params, widgets: &mut Widgets<'_>, re
             widgets.text(rect, reason.get(lang), font::CAPTION.bold(), ColorToken::Danger);
             return;
         }
-        (None, Checks::Active | Checks::Both) => (backend.streak, params.fall),
-        (None, Checks::Passive) => (backend.errors, params.max_fails),
-        (None, Checks::Registry | Checks::None) => {
+        (None, HealthChecking::Active | HealthChecking::Both) => (backend.streak, params.fall),
+        (None, HealthChecking::Passive) => (backend.errors, params.max_fails),
+        (None, HealthChecking::Registry | HealthChecking::None) => {
             widgets.text(rect, strings::IN_ROTATION.get(lang), font::CAPTION, ColorToken::Ok);
             return;
         }

@@ -3,9 +3,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
+    TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -18,13 +19,13 @@ use super::{Node, Step, World};
 
 mod bad_server;
 mod detection;
-mod newcomer;
+mod new_server;
 mod outage;
 mod products;
 
 pub(super) use bad_server::BAD_SERVER;
 pub(super) use detection::DETECTION;
-pub(super) use newcomer::NEWCOMER;
+pub(super) use new_server::NEWCOMER;
 pub(super) use outage::OUTAGE;
 pub(super) use products::PRODUCTS;
 use products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};
@@ -47,19 +48,19 @@ fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatist
 pub(super) static MAX_LOAD: Experiment =
     experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.number(2..=1_000, 1_000)], max_load_series);
 
-fn max_load_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let max = settings.number(setting::MOST);
     let sizes = [10, 100].into_iter().filter(|&servers| servers < max).chain([max]);
-    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| Series {
+    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| TrialSeries {
         name: format!("n = {servers}, {name}"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: mean_with_reference(expected_max_load(servers, choices), words::FLUID_LIMIT),
         trial: Box::new(move |seed| max_load(seed, servers, algorithm)),
     };
     Ok(sizes.flat_map(|servers| ALGORITHMS.map(|choice| series(servers, choice))).collect())
 }
 
-fn max_load(seed: u64, servers: u64, algorithm: Algorithm) -> Sample {
+fn max_load(seed: u64, servers: u64, algorithm: Algorithm) -> TrialSample {
     let mut backends: Vec<Backend> =
         (1..=servers).map(|number| Backend::new(NodeId::server(number as u16), 1)).collect();
     let mut draw_count = 0;
@@ -69,7 +70,7 @@ fn max_load(seed: u64, servers: u64, algorithm: Algorithm) -> Sample {
             KeyedRandom::new(seed, "server", 0, draw_count).below(count)
         };
         let Some((index, _)) = pick(algorithm, &mut backends, 0, Backend::is_available, choose) else {
-            return Sample::Discarded;
+            return TrialSample::Discarded;
         };
         backends[index].open += 1;
     }
@@ -77,7 +78,7 @@ fn max_load(seed: u64, servers: u64, algorithm: Algorithm) -> Sample {
         .iter()
         .map(|backend| backend.open)
         .max()
-        .map_or(Sample::Discarded, |max| Sample::Value(max.into()))
+        .map_or(TrialSample::Discarded, |max| TrialSample::Value(max.into()))
 }
 
 /// Returns the expected maximum load in the fluid limit.
@@ -112,7 +113,7 @@ const SERVICE_US: u64 = 100_000;
 /// The time allowed for the queues to reach steady state.
 const WARM_UP_US: u64 = 100_000_000;
 
-fn sojourn_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (load, servers) = (settings.number(setting::LOAD), settings.number(setting::SERVERS));
     let utilization = load as f64 / 100.0;
     // Sum λ to the powers 0, 1, 2, … for one choice, and 0, 2, 6, 14, … for two.
@@ -124,9 +125,9 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         });
         exponents.map(|exponent: f64| utilization.powf(exponent)).sum::<f64>()
     };
-    let series = |(name, _, choices): (&'static str, Algorithm, u32)| Series {
+    let series = |(name, _, choices): (&'static str, Algorithm, u32)| TrialSeries {
         name: format!("λ = {utilization}, {name}"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: mean_with_reference(expected_sojourn(choices), words::SUPERMARKET),
         // Each server processes ten requests per second.
         trial: Box::new(move |seed| sojourn(seed, name, load * servers / 10, servers)),
@@ -134,7 +135,7 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     Ok(ALGORITHMS.map(series).into())
 }
 
-fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> Sample {
+fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> TrialSample {
     let overrides = with_base_settings(&[
         (lab_setting::ALGORITHM.key, algorithm),
         (lab_setting::CHECKS.key, lab_setting::Checks::None.id()),
@@ -165,7 +166,7 @@ fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> Sample {
             count += 1;
         }
     });
-    Sample::Value(total_sojourn_us as f64 / f64::from(count) / SERVICE_US as f64)
+    TrialSample::Value(total_sojourn_us as f64 / f64::from(count) / SERVICE_US as f64)
 }
 
 fn with_base_settings(overrides: &[(&'static str, &str)]) -> SettingOverrides {
@@ -199,7 +200,7 @@ pub(super) static FAILOVER: Experiment =
 const MEAN_DETECTION_S: f64 = 5.0;
 const CRASH_US: u64 = 10_000_000;
 
-fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let rate = settings.number(setting::RATE);
     // The products were measured at 200 requests per second.
     let (haproxy, nginx) = if rate == 200 {
@@ -209,9 +210,9 @@ fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     };
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
-    let series = |name: &str, statistics, product, command, count| Series {
+    let series = |name: &str, statistics, product, command, count| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics,
         trial: Box::new(move |seed| count_failed_requests(seed, product, set_load(command, count))),
     };
@@ -228,14 +229,14 @@ fn failover_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Counts the requests that fail when one of three servers crashes.
-fn count_failed_requests(seed: u64, product: ProductPreset, load: Action) -> Sample {
+fn count_failed_requests(seed: u64, product: ProductPreset, load: Action) -> TrialSample {
     // Requests and checks are periodic, so randomise the phase of the crash. Six seconds cover three checks
     // and a whole number of round-robin cycles at any rate.
     let crash_us = CRASH_US + KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..6_000_000));
     let actions = vec![at(CRASH_US - 1_000_000, load), at(crash_us, crash(3))];
     let mut run = run_from_preset(product, &[], seed, actions);
     run.play_until(crash_us + 10_000_000, u64::MAX);
-    Sample::Value(request_counts(&run).failed)
+    TrialSample::Value(request_counts(&run).failed)
 }
 
 /// The numbers of completed and failed requests at the single client.

@@ -4,10 +4,10 @@
 //! or rules. Times and rates are far below product defaults so that a run is easy to follow. The experiments,
 //! and the lessons that quote a measurement, use the products' values where they matter.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

@@ -4,7 +4,8 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::balance::{
-    BALANCER, Backend, Balance, Balancer, Checks, Client, Job, Params, PendingRequest, REGISTRY, Server,
+    BALANCER, Backend, Balance, Balancer, Client, HealthChecking, Job, Params, PendingRequest, REGISTRY,
+    Server,
 };
 use serde_json::{Map, Value, json};
 
@@ -107,7 +108,7 @@ pub(super) fn exclusion(backend: &Backend, params: &Params) -> Option<LocalizedT
     match backend {
         Backend { is_ejected: true, .. } => Some(strings::EJECTED),
         Backend { is_up: true, .. } => None,
-        _ if params.checks == Checks::Registry => Some(strings::NOT_LISTED),
+        _ if params.checks == HealthChecking::Registry => Some(strings::NOT_LISTED),
         _ => Some(strings::MARKED_DOWN),
     }
 }

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_protocol::balance::{Balance, Message, Note, Rule};
 use faultscope_sim::{History, MonitorStatus, Status, StepKind};
 
 use super::LAB;
-use super::history::BalanceHistory;
+use super::diagram_history::BalanceHistory;
 use crate::testing::{
     assert_shows, observe, oracle_seeds, violated_invariants, visit_forwards_and_backwards,
 };
@@ -138,9 +138,9 @@ fn monitors_agree_with_oracle() {
         for (seed, without) in oracle_seeds(9).zip(disabled_rules.into_iter().cycle()) {
             let schema = variant.settings();
             let settings =
-                faultscope_framework::lab::builder::parse_settings(&schema, [("without", without)])
+                faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", without)])
                     .expect("the rule should exist");
-            let faults = Faults::Random(seed);
+            let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
             let result = trial.evaluate();
             let spec = result.run.to_string();

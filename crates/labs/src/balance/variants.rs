@@ -18,14 +18,14 @@ use faultscope_framework::lab::{
     Assumptions, ClusterSpec, CommandConstraint, Correctness, LabFault, SettingConstraint, Variant,
 };
 use faultscope_protocol::balance::{
-    self, Algorithm, BALANCER, Balance, BreakerPosition, Checks, Command, Message, Note, Params, REGISTRY,
-    Rule, SERVER,
+    self, Algorithm, BALANCER, Balance, BreakerPosition, Command, HealthChecking, Message, Note, Params,
+    REGISTRY, Rule, SERVER,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::history::BalanceHistory;
+use super::diagram_history::BalanceHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state};
 
 /// The model of the load balancing protocol.
 pub(super) struct BalanceModel;
@@ -360,7 +360,7 @@ impl LabModel for BalanceModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(node, lang)
+        node_appearance::node_name(node, lang)
     }
 
     fn message_style(
@@ -397,11 +397,11 @@ impl LabModel for BalanceModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::timeline_epoch(world)
+        node_appearance::timeline_epoch(world)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
@@ -457,11 +457,11 @@ fn params(settings: &Settings) -> Params {
             _ => Algorithm::RoundRobin,
         },
         checks: match settings.choice(setting::CHECKS) {
-            setting::Checks::Passive => Checks::Passive,
-            setting::Checks::Both => Checks::Both,
-            setting::Checks::Registry => Checks::Registry,
-            setting::Checks::None => Checks::None,
-            _ => Checks::Active,
+            setting::Checks::Passive => HealthChecking::Passive,
+            setting::Checks::Both => HealthChecking::Both,
+            setting::Checks::Registry => HealthChecking::Registry,
+            setting::Checks::None => HealthChecking::None,
+            _ => HealthChecking::Active,
         },
         without: settings.disabled_rule_mask(),
         balancers: settings.number(setting::BALANCERS) as u16,

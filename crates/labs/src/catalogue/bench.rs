@@ -5,7 +5,7 @@
 pub use faultscope_framework::examples::benchmark::{
     LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, datagrams, gossip, large_cluster,
 };
-use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_sim::{KeyedRandom, Run};

@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params, TransactionId,
     TransferPart, Variant,
@@ -81,7 +81,7 @@ pub fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError>
     let (n_u64, f_u64) = (participants, faults);
     let mut lines = CostTable::default();
 
-    let two_phase = Measurement::simulate(Variant::TwoPhase, CostModel::Textbook, n, 0)?;
+    let two_phase = MeasuredCosts::simulate(Variant::TwoPhase, CostModel::Textbook, n, 0)?;
     let key = ("2PC", CostModel::Textbook);
     lines.add(key, "messages", two_phase.messages, 3 * n_u64, "3N");
     lines.add(key, "messages with ACKs", two_phase.messages + two_phase.acks, 4 * n_u64, "4N");
@@ -89,14 +89,14 @@ pub fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError>
     lines.add(key, "stable writes", two_phase.writes, n_u64 + 1, "N+1");
     lines.add(key, "write delays", two_phase.write_delays, 2, "2");
 
-    let three_phase = Measurement::simulate(Variant::ThreePhase, CostModel::Textbook, n, 0)?;
+    let three_phase = MeasuredCosts::simulate(Variant::ThreePhase, CostModel::Textbook, n, 0)?;
     let key = ("3PC", CostModel::Textbook);
     lines.add(key, "messages", three_phase.messages, 5 * n_u64, "5N");
     lines.add(key, "messages with ACKs", three_phase.messages + three_phase.acks, 6 * n_u64, "6N");
     lines.add(key, "message delays", three_phase.delays, 5, "5");
 
     for (accounting, co_located) in [(CostModel::Separate, 0), (CostModel::CoLocated, 1)] {
-        let two_phase = Measurement::simulate(Variant::TwoPhase, accounting, n, 0)?;
+        let two_phase = MeasuredCosts::simulate(Variant::TwoPhase, accounting, n, 0)?;
         let formula_text = ["3N-1", "3N-3"][co_located];
         let key = ("2PC", accounting);
         lines.add(key, "messages", two_phase.messages, 3 * n_u64 - [1, 3][co_located], formula_text);
@@ -106,7 +106,7 @@ pub fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError>
         if accounting == CostModel::CoLocated && n <= f {
             continue;
         }
-        let paxos = Measurement::simulate(Variant::PaxosCommit, accounting, n, f)?;
+        let paxos = MeasuredCosts::simulate(Variant::PaxosCommit, accounting, n, f)?;
         let formula = [n_u64 * f_u64 + f_u64 + 3 * n_u64 - 1, n_u64 * f_u64 + 3 * n_u64 - 3][co_located];
         let key = ("Paxos Commit", accounting);
         lines.add(key, "messages", paxos.messages, formula, ["NF+F+3N-1", "NF+3N-3"][co_located]);
@@ -114,7 +114,7 @@ pub fn costs(participants: u64, faults: u64) -> Result<Vec<CostLine>, CostError>
         lines.add(key, "message delays", paxos.delays, delays.0, delays.1);
         lines.add(key, "stable writes", paxos.writes, n_u64 + f_u64 + 1, "N+F+1");
     }
-    let paxos = Measurement::simulate(Variant::PaxosCommit, CostModel::Textbook, n, f)?;
+    let paxos = MeasuredCosts::simulate(Variant::PaxosCommit, CostModel::Textbook, n, f)?;
     lines.add(("Paxos Commit", CostModel::Textbook), "write delays", paxos.write_delays, 2, "2");
     Ok(lines.0)
 }
@@ -181,7 +181,7 @@ impl CostModel {
 
 /// The costs measured in one run.
 #[derive(Clone, Debug, Default)]
-struct Measurement {
+struct MeasuredCosts {
     messages: u64,
     acks: u64,
     delays: u64,
@@ -200,7 +200,7 @@ const STEPS_MAX: u64 = 1_000_000;
 /// The only transaction of a run.
 const TRANSACTION: TransactionId = TransactionId { client: NodeId::client(1), serial: 1 };
 
-impl Measurement {
+impl MeasuredCosts {
     fn simulate(variant: Variant, accounting: CostModel, n: u16, f: u16) -> Result<Self, CostError> {
         let mut run = Run::new(Arc::new(run_config(variant, accounting, n, f)), vec![schedule_transfer(n)]);
         let mut paths = CriticalPaths { accounting, participants: n, ..CriticalPaths::default() };

@@ -16,7 +16,7 @@ use faultscope_protocol::commit::{
 };
 use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
 
-use super::history::{Transfer, TransferHistory, followed_client};
+use super::diagram_history::{Transfer, TransferHistory, followed_client};
 use super::strings::{self, bank_letter, dollars, setting, signed_dollars};
 use super::{Node, World, node_view};
 

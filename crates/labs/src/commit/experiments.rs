@@ -1,7 +1,7 @@
 //! An experiment comparing the simulated cost of a commit with the published formulas.
 
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -26,13 +26,13 @@ pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
     build_series,
 );
 
-fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (participants, faults) = (settings.number(setting::PARTICIPANTS), settings.number(setting::FAULTS));
     let out_of_range = words::DO_NOT_FIT;
     let table = costs(participants, faults).map_err(|_| out_of_range)?;
-    let series = |(index, cost): (usize, CostLine)| Series {
+    let series = |(index, cost): (usize, CostLine)| TrialSeries {
         name: format!("{}, {}: {}", cost.protocol, cost.accounting, cost.measure),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: vec![ReportedStatistic {
             statistic: Statistic::Mean,
             reference: Some(ReferenceValue {
@@ -42,7 +42,7 @@ fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         }],
         trial: Box::new(move |_| {
             let counted = costs(participants, faults).ok().and_then(|lines| Some(lines.get(index)?.counted));
-            counted.map_or(Sample::Discarded, |counted| Sample::Value(counted as f64))
+            counted.map_or(TrialSample::Discarded, |counted| TrialSample::Value(counted as f64))
         }),
     };
     Ok(table.into_iter().enumerate().map(series).collect())

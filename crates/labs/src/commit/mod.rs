@@ -5,11 +5,11 @@
 //! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and `transaction_tracker`
 //! tracks votes and decisions for the monitors.
 
-mod appearance;
 pub mod costs;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod node_view;
 mod properties;
 mod state;

@@ -37,7 +37,7 @@ pub(super) enum EntryKind {
 
 /// A record in a node's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Entry {
+pub(super) struct LogEntry {
     pub(super) kind: EntryKind,
     pub(super) transaction: TransactionId,
     /// Whether the protocol requires a forced write.
@@ -48,7 +48,7 @@ pub(super) struct Entry {
 }
 
 /// Returns a node's log, oldest first: from memory if it is running, otherwise from disk.
-pub(super) fn entries(node: Node<'_>) -> Vec<Entry> {
+pub(super) fn entries(node: Node<'_>) -> Vec<LogEntry> {
     let durable = node.durable();
     match (node.machine(), durable) {
         (Some(Commit::Coordinator(coordinator)), _) => {
@@ -67,11 +67,11 @@ pub(super) fn entries(node: Node<'_>) -> Vec<Entry> {
     }
 }
 
-fn entries_from_log<R: ViewRecord>(node: Node<'_>, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<Entry> {
+fn entries_from_log<R: ViewRecord>(node: Node<'_>, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<LogEntry> {
     let has_pending_force = node.pending_writes().any(|write| write.force);
     let entry = |(lsn, record): (u64, &R)| {
         let is_durable = durable.is_some_and(|log| log.get(lsn).is_some());
-        Entry {
+        LogEntry {
             kind: record.kind(),
             transaction: record.transaction(),
             is_forced: record.is_forced(),
@@ -164,7 +164,7 @@ pub(super) fn states(node: Node<'_>) -> VecMap<TransactionId, State> {
 }
 
 /// Returns the state given by the transaction's latest visible record.
-fn visible_state(in_memory: State, transaction: TransactionId, entries: &[Entry]) -> State {
+fn visible_state(in_memory: State, transaction: TransactionId, entries: &[LogEntry]) -> State {
     let mut records = entries.iter().filter(|entry| entry.transaction == transaction).peekable();
     if records.peek().is_none() {
         return in_memory; // The state needs no record, or its records were discarded.
@@ -282,7 +282,7 @@ pub(super) fn focused_transaction(node: Node<'_>) -> Option<(TransactionId, Tran
 fn coordinator_status(
     transaction: TransactionId,
     txn: &CoordinatorTransaction,
-    entries: &[Entry],
+    entries: &[LogEntry],
 ) -> TransactionStatus {
     match txn.phase {
         Phase::Collecting => TransactionStatus::Collecting,
@@ -301,7 +301,7 @@ fn coordinator_status(
 fn participant_status(
     transaction: TransactionId,
     txn: &ParticipantTransaction,
-    entries: &[Entry],
+    entries: &[LogEntry],
 ) -> TransactionStatus {
     let is_visible = visible_state(txn.state, transaction, entries) == txn.state;
     match txn.state {

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::node_view::{blocked_totals, decision_name};
 use super::strings::setting;
-use super::transaction_tracker::{Event, LEDGER_BYTES, TransactionHistory, TransactionTracker};
+use super::transaction_tracker::{LEDGER_BYTES, TransactionEvent, TransactionHistory, TransactionTracker};
 use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
@@ -22,7 +22,8 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 
 /// Returns the lab's properties, including `nonblocking` only for variants that claim it.
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
-    let termination = Termination { timeout_us: decision_timeout_us(settings), ..Termination::default() };
+    let termination =
+        TerminationMonitor { timeout_us: decision_timeout_us(settings), ..TerminationMonitor::default() };
     let mut with_ledger = vec![
         Property::new(
             "ac1",
@@ -99,8 +100,8 @@ fn decision_timeout_us(settings: &Settings) -> u64 {
 // AC1 to AC3
 
 fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |history: &TransactionHistory, event: Event| {
-        let Event::Decided(node, decision) = event else { return Observation::NotApplicable };
+    let check = |history: &TransactionHistory, event: TransactionEvent| {
+        let TransactionEvent::Decided(node, decision) = event else { return Observation::NotApplicable };
         let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
         if others.peek().is_none() {
             return Observation::NotApplicable;
@@ -119,19 +120,21 @@ fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>)
 }
 
 fn no_reversal(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |_: &TransactionHistory, event: Event| match event {
-        Event::Decided(..) => Observation::Held,
-        Event::Reversed(node, decision) => {
+    let check = |_: &TransactionHistory, event: TransactionEvent| match event {
+        TransactionEvent::Decided(..) => Observation::Held,
+        TransactionEvent::Reversed(node, decision) => {
             Observation::Violated(vec![("node", node.to_string()), ("decision", decision_label(decision))])
         }
-        Event::Began | Event::VotedYes(_) => Observation::NotApplicable,
+        TransactionEvent::Began | TransactionEvent::VotedYes(_) => Observation::NotApplicable,
     };
     check_events(tracker, world, step, check)
 }
 
 fn all_voted_yes(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |history: &TransactionHistory, event: Event| {
-        let Event::Decided(node, Decision::Commit) = event else { return Observation::NotApplicable };
+    let check = |history: &TransactionHistory, event: TransactionEvent| {
+        let TransactionEvent::Decided(node, Decision::Commit) = event else {
+            return Observation::NotApplicable;
+        };
         match history.missing_yes() {
             None => Observation::Held,
             Some(missing) => {
@@ -147,7 +150,7 @@ fn check_events(
     tracker: &mut TransactionTracker,
     world: World<'_>,
     step: Step<'_>,
-    check: impl Fn(&TransactionHistory, Event) -> Observation,
+    check: impl Fn(&TransactionHistory, TransactionEvent) -> Observation,
 ) -> Observation {
     let mut worst = Observation::NotApplicable;
     for (transaction, event) in tracker.observe(world, step) {
@@ -196,7 +199,7 @@ fn commits_without_faults(state: &mut FaultFreeCommit, world: World<'_>, step: S
     state.track_faults(world, step);
     let mut worst = Observation::NotApplicable;
     for (transaction, event) in events {
-        if event == Event::Began {
+        if event == TransactionEvent::Began {
             state.begin(transaction, world, step.at_us);
         } else if !state.exempt.contains(&transaction)
             && let Some(history) = state.tracker.history(transaction)
@@ -207,14 +210,14 @@ fn commits_without_faults(state: &mut FaultFreeCommit, world: World<'_>, step: S
     worst
 }
 
-fn check_fault_free(history: &TransactionHistory, event: Event) -> Observation {
+fn check_fault_free(history: &TransactionHistory, event: TransactionEvent) -> Observation {
     if !history.all_voted_yes() {
         return Observation::NotApplicable;
     }
     let abort = history.decided.iter().find(|(_, decision)| **decision == Decision::Abort);
     match (abort, event) {
         (Some((node, _)), _) => Observation::Violated(vec![("node", node.to_string())]),
-        (None, Event::Decided(..)) => Observation::Held,
+        (None, TransactionEvent::Decided(..)) => Observation::Held,
         _ => Observation::NotApplicable,
     }
 }
@@ -297,7 +300,7 @@ fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'
             0 => money.partial_changes.remove(&transaction),
             change => money.partial_changes.insert(transaction, change),
         };
-        if matches!(event, Event::Decided(..)) && history.is_settled() {
+        if matches!(event, TransactionEvent::Decided(..)) && history.is_settled() {
             settled = Some(transaction);
         }
     }
@@ -334,14 +337,14 @@ fn change_on_disk(node: Node<'_>) -> i128 {
 
 /// Monitor state for AC5.
 #[derive(Clone, Debug, Default, Hash)]
-struct Termination {
+struct TerminationMonitor {
     tracker: TransactionTracker,
     timeout_us: u64,
     /// The start time of each unfinished transaction, in microseconds.
     open: VecMap<TransactionId, u64>,
 }
 
-fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<'_>) -> Observation {
+fn everyone_decides(termination: &mut TerminationMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let events = termination.tracker.observe(world, step);
     for (transaction, _) in &events {
         let history = termination.tracker.history(*transaction);
@@ -350,7 +353,7 @@ fn everyone_decides(termination: &mut Termination, world: World<'_>, step: Step<
             None => termination.open.remove(transaction),
         };
     }
-    let has_decided = events.iter().any(|(_, event)| matches!(event, Event::Decided(..)));
+    let has_decided = events.iter().any(|(_, event)| matches!(event, TransactionEvent::Decided(..)));
     let timeout_us = termination.timeout_us;
     if step.kind == StepKind::Restart {
         // A restarted Paxos Commit coordinator need not decide the transactions it began.
@@ -387,16 +390,16 @@ fn nonblocking(state: &mut NonBlocking, world: World<'_>, step: Step<'_>) -> Obs
     let mut has_decided = false;
     for (transaction, event) in state.tracker.observe(world, step) {
         match event {
-            Event::VotedYes(node) => {
+            TransactionEvent::VotedYes(node) => {
                 let history = state.tracker.history(transaction);
                 if history.is_some_and(|history| history.yes_votes.get(&node) == Some(&step.at_us)) {
                     state.waiting.insert((transaction, node), step.at_us);
                 }
             }
-            Event::Decided(node, _) => {
+            TransactionEvent::Decided(node, _) => {
                 has_decided |= state.waiting.remove(&(transaction, node)).is_some();
             }
-            Event::Began | Event::Reversed(..) => {}
+            TransactionEvent::Began | TransactionEvent::Reversed(..) => {}
         }
     }
     if step.kind == StepKind::Crash {

@@ -3,7 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    BadTransfer, Cause, Command, Decision, Message, Note, Refusal, Reply, State, TransferPart, Vote,
+    BadTransfer, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Reply, State, TransferPart,
+    Vote,
 };
 
 use super::node_view::TransactionStatus;

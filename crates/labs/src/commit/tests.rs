@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
@@ -285,7 +285,7 @@ fn monitors_agree_with_disk_oracle() {
         // Limit the workload so that the run ends quiescent.
         settings.set(setting::TRANSFERS.key, SettingValue::Number(60));
         for seed in oracle_seeds(8) {
-            let (settings, faults) = (settings.clone(), Faults::Random(seed));
+            let (settings, faults) = (settings.clone(), FaultPlan::Random(seed));
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
             let report = trial.evaluate();
             let spec = report.run.to_string();

@@ -27,7 +27,7 @@ pub(super) const LEDGER_BYTES: u32 = 24 << 10;
 
 /// A transaction event derived from a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Event {
+pub(super) enum TransactionEvent {
     /// The coordinator requested votes.
     Began,
     /// This participant voted YES, for the first time or again.
@@ -106,7 +106,11 @@ pub(super) struct TransactionTracker {
 
 impl TransactionTracker {
     /// Records a step and returns its events in order.
-    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TransactionId, Event)> {
+    pub(super) fn observe(
+        &mut self,
+        world: World<'_>,
+        step: Step<'_>,
+    ) -> Vec<(TransactionId, TransactionEvent)> {
         let mut events = Vec::new();
         let Some(node) = step.node.and_then(|id| world.node(id)) else { return events };
         for sent in step.sent() {
@@ -142,7 +146,7 @@ impl TransactionTracker {
         to: NodeId,
         message: &Message,
         at_us: u64,
-        events: &mut Vec<(TransactionId, Event)>,
+        events: &mut Vec<(TransactionId, TransactionEvent)>,
     ) {
         let (Message::Prepare { transaction, changes, .. } | Message::CanCommit { transaction, changes, .. }) =
             message
@@ -150,7 +154,7 @@ impl TransactionTracker {
             return;
         };
         if self.begin(*transaction, from, at_us) {
-            events.push((*transaction, Event::Began));
+            events.push((*transaction, TransactionEvent::Began));
         }
         if let Some(history) = self.histories.get_mut(transaction) {
             let sum = changes.iter().fold(0_i64, |sum, change| sum.saturating_add(change.amount));
@@ -158,11 +162,17 @@ impl TransactionTracker {
         }
     }
 
-    fn on_note(&mut self, from: NodeId, note: &Note, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
+    fn on_note(
+        &mut self,
+        from: NodeId,
+        note: &Note,
+        at_us: u64,
+        events: &mut Vec<(TransactionId, TransactionEvent)>,
+    ) {
         match note {
             Note::VotedYes { transaction } => {
                 self.histories.entry(*transaction).or_default().yes_votes.entry(from).or_insert(at_us);
-                events.push((*transaction, Event::VotedYes(from)));
+                events.push((*transaction, TransactionEvent::VotedYes(from)));
             }
             Note::Decided { transaction, decision, .. } => {
                 self.record_decision(*transaction, from, *decision, events);
@@ -179,7 +189,7 @@ impl TransactionTracker {
         }
     }
 
-    fn on_reply(&mut self, from: NodeId, reply: Reply, events: &mut Vec<(TransactionId, Event)>) {
+    fn on_reply(&mut self, from: NodeId, reply: Reply, events: &mut Vec<(TransactionId, TransactionEvent)>) {
         match reply {
             Reply::Committed { transaction } => {
                 self.record_decision(transaction, from, Decision::Commit, events);
@@ -203,7 +213,12 @@ impl TransactionTracker {
 
     /// Records decisions as they become durable. LSNs only increase and the durable log covers all earlier
     /// writes, so a record is durable once the highest durable LSN reaches its own.
-    fn track_durability(&mut self, node: Node<'_>, step: Step<'_>, events: &mut Vec<(TransactionId, Event)>) {
+    fn track_durability(
+        &mut self,
+        node: Node<'_>,
+        step: Step<'_>,
+        events: &mut Vec<(TransactionId, TransactionEvent)>,
+    ) {
         let affects_disk =
             step.writes > 0 || matches!(step.kind, StepKind::Durable | StepKind::Crash | StepKind::Fault);
         if node.id.is_client() || !affects_disk {
@@ -232,7 +247,12 @@ impl TransactionTracker {
     }
 
     /// Records votes that survived a crash although their notes did not. They are still binding.
-    fn record_durable_votes(&mut self, node: Node<'_>, at_us: u64, events: &mut Vec<(TransactionId, Event)>) {
+    fn record_durable_votes(
+        &mut self,
+        node: Node<'_>,
+        at_us: u64,
+        events: &mut Vec<(TransactionId, TransactionEvent)>,
+    ) {
         let Some(Stable::Participant(disk)) = node.durable() else { return };
         for (_, record) in disk.log.iter() {
             let ParticipantRecord::Prepared { transaction, .. } = record else { continue };
@@ -240,7 +260,7 @@ impl TransactionTracker {
                 && !history.yes_votes.contains_key(&node.id)
             {
                 history.yes_votes.insert(node.id, at_us);
-                events.push((*transaction, Event::VotedYes(node.id)));
+                events.push((*transaction, TransactionEvent::VotedYes(node.id)));
             }
         }
     }
@@ -265,16 +285,16 @@ impl TransactionTracker {
         transaction: TransactionId,
         node: NodeId,
         decision: Decision,
-        events: &mut Vec<(TransactionId, Event)>,
+        events: &mut Vec<(TransactionId, TransactionEvent)>,
     ) {
         let history = self.histories.entry(transaction).or_default();
         match history.decided.get(&node) {
             None => {
                 history.decided.insert(node, decision);
-                events.push((transaction, Event::Decided(node, decision)));
+                events.push((transaction, TransactionEvent::Decided(node, decision)));
             }
             Some(&before) if before != decision => {
-                events.push((transaction, Event::Reversed(node, decision)));
+                events.push((transaction, TransactionEvent::Reversed(node, decision)));
             }
             Some(_) => {}
         }

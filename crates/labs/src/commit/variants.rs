@@ -22,9 +22,9 @@ use faultscope_protocol::commit::{
 };
 use faultscope_sim::{FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
-use super::history::TransferHistory;
+use super::diagram_history::TransferHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, node_view, properties, state};
+use super::{Node, World, diagram, node_appearance, node_view, properties, state};
 
 /// The balance of every account when a run begins.
 const INITIAL_BALANCE: i64 = 100;
@@ -216,11 +216,11 @@ impl LabModel for CommitModel {
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node, lang)
+        node_appearance::node_name(world, node, lang)
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &TransferHistory, diagram: &mut Diagram<'_>) {

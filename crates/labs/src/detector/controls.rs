@@ -5,7 +5,7 @@ use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_protocol::detector::DetectionMethod;
 use faultscope_sim::{Action, Status};
 
-use super::history::OBSERVER;
+use super::diagram_history::OBSERVER;
 use super::strings::{self, command_name};
 use super::{World, state};
 

@@ -2,9 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
@@ -30,11 +30,11 @@ const WARM_UP_US: u64 = 10 * SECOND_US;
 
 fn new_series(
     name: String,
-    measure: Measure,
+    measure: SampleUnit,
     statistic: ReportedStatistic,
-    trial: impl Fn(u64) -> Sample + Send + Sync + 'static,
-) -> Series {
-    Series { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
+    trial: impl Fn(u64) -> TrialSample + Send + Sync + 'static,
+) -> TrialSeries {
+    TrialSeries { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
 }
 
 fn with_base_settings(overrides: &[(&'static str, String)]) -> SettingOverrides {
@@ -62,7 +62,7 @@ fn time_until(
     seed: u64,
     (from_us, actions): (u64, Vec<ScheduledAction>),
     predicate: impl Fn(&Step) -> bool,
-) -> Sample {
+) -> TrialSample {
     let end_us = from_us + 400 * SECOND_US;
     let mut run = trial_run(variant, &with_base_settings(overrides), seed, actions);
     let mut found_us = None;
@@ -74,10 +74,10 @@ fn time_until(
             }
         });
         if let Some(found_us) = found_us {
-            return Sample::Value((found_us - from_us) as f64);
+            return TrialSample::Value((found_us - from_us) as f64);
         }
     }
-    Sample::Censored((end_us - from_us) as f64)
+    TrialSample::Censored((end_us - from_us) as f64)
 }
 
 fn has_suspicion(step: &Step) -> bool {
@@ -91,12 +91,12 @@ pub(super) static TIMEOUT: Experiment =
 const INTERVAL_US: u64 = 200_000;
 const ONE_WAY_US: u64 = 5_000;
 
-fn timeout_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn timeout_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number(setting::LOSS))).collect())
 }
 
 /// Returns the series for a timeout that expires after `missing` lost heartbeats.
-fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
+fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
     let timeout_us = INTERVAL_US * u64::from(missing) + INTERVAL_US / 2;
     let overrides = move |loss_ppm: u64| {
         vec![
@@ -119,9 +119,9 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
     let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
     let lossy_overrides = move || overrides(loss * 10_000);
     let mut series = vec![
-        new_series(name("crash"), Measure::Time, mean(mean_us), detection),
-        new_series(name("false positives/min"), Measure::Count, mean(mistakes), move |seed| {
-            Sample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
+        new_series(name("crash"), SampleUnit::Time, mean(mean_us), detection),
+        new_series(name("false positives/min"), SampleUnit::Count, mean(mistakes), move |seed| {
+            TrialSample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
         }),
     ];
     if missing == 1 {
@@ -129,11 +129,11 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<Series> {
         let expected_us = INTERVAL_US as f64 * (0.5 + loss_rate / (1.0 - loss_rate));
         series.push(new_series(
             name("false positive duration"),
-            Measure::Time,
+            SampleUnit::Time,
             mean(expected_us),
             move |seed| match false_suspicions(&lossy_overrides(), seed) {
-                (0, _) => Sample::Discarded,
-                (count, total_us) => Sample::Value(total_us as f64 / f64::from(count)),
+                (0, _) => TrialSample::Discarded,
+                (count, total_us) => TrialSample::Value(total_us as f64 / f64::from(count)),
             },
         ));
     }
@@ -165,7 +165,7 @@ pub(super) static PHI_SILENCE: Experiment =
 /// Phi thresholds, each with the corresponding number of standard deviations above the mean.
 const THRESHOLDS: [(u64, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
 
-fn phi_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let deviation_ms = settings.number(setting::DEVIATION);
     let series = THRESHOLDS.map(|(phi, deviations)| {
         let overrides = vec![
@@ -179,7 +179,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
         let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, words::NORMAL);
-        new_series(format!("φ = {phi}"), Measure::Time, statistic, move |seed| {
+        new_series(format!("φ = {phi}"), SampleUnit::Time, statistic, move |seed| {
             // Crash n2 just after a heartbeat, since the silence is measured from there.
             let mut run = trial_run(&PHI, &with_base_settings(&overrides), seed, Vec::new());
             let mut sent_us = 0;
@@ -200,7 +200,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 pub(super) static PERIODS: Experiment =
     experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.number(3..=100, 50)], swim_series);
 
-fn swim_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let max_members = settings.number(setting::MOST);
     let sizes = [5, 10].into_iter().filter(|&members| members < max_members).chain([max_members]);
     let series = sizes.flat_map(|members| {
@@ -209,13 +209,13 @@ fn swim_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
         let name = |label: &str| format!("n = {members}, {label}");
         [
-            new_series(name("periods"), Measure::Count, mean(periods), move |seed| {
+            new_series(name("periods"), SampleUnit::Count, mean(periods), move |seed| {
                 periods_until_probed(seed, members)
             }),
-            new_series(name("SWIM: messages"), Measure::Count, mean(2.0), move |seed| {
+            new_series(name("SWIM: messages"), SampleUnit::Count, mean(2.0), move |seed| {
                 message_load(&SWIM, seed, members)
             }),
-            new_series(name("heartbeats: messages"), Measure::Count, mean(others), move |seed| {
+            new_series(name("heartbeats: messages"), SampleUnit::Count, mean(others), move |seed| {
                 message_load(&HEARTBEAT, seed, members)
             }),
         ]
@@ -232,25 +232,25 @@ fn cluster_settings(members: u64) -> SettingOverrides {
     ]
 }
 
-fn periods_until_probed(seed: u64, members: u64) -> Sample {
+fn periods_until_probed(seed: u64, members: u64) -> TrialSample {
     let from_us = random_fault_time_us(seed);
     let dead = NodeId::server(members as u16);
     let probes_dead =
         |step: &Step| step.sent.iter().any(|sent| sent.to == dead && sent.body.name() == "Ping");
     let actions = crash_all(from_us, members as u16..=members as u16);
     match time_until(&SWIM, &cluster_settings(members), seed, (from_us, actions), probes_dead) {
-        Sample::Value(us) => Sample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),
+        TrialSample::Value(us) => TrialSample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),
         other => other,
     }
 }
 
 /// Returns the number of messages per member and interval in a fault-free run.
-fn message_load(variant: &dyn Variant, seed: u64, members: u64) -> Sample {
+fn message_load(variant: &dyn Variant, seed: u64, members: u64) -> TrialSample {
     const PERIODS: u64 = 10;
     let mut run = trial_run(variant, &with_base_settings(&cluster_settings(members)), seed, Vec::new());
     let mut count = 0_u64;
     run.play_with_observer(SECOND_US + PERIODS * INTERVAL_US, u64::MAX, |_, step| {
         count += if step.at_us >= SECOND_US { step.sent.len() as u64 } else { 0 };
     });
-    Sample::Value(count as f64 / (members * PERIODS) as f64)
+    TrialSample::Value(count as f64 / (members * PERIODS) as f64)
 }

@@ -4,12 +4,12 @@
 //! rule. The variants in `monitor` use pull-based monitoring instead. Times are at most a fifth of product
 //! defaults so that a run is easy to follow; the experiments use the products' values.
 
-mod appearance;
 mod controls;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
 mod monitor;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

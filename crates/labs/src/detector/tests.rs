@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_protocol::detector::{Message, Note, Rule, monitor};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
@@ -169,9 +169,9 @@ fn monitors_agree_with_oracle() {
             let without =
                 if without.is_empty() { base_rule.to_owned() } else { format!("{base_rule}+{without}") };
             let settings =
-                faultscope_framework::lab::builder::parse_settings(&schema, [("without", &*without)])
+                faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", &*without)])
                     .expect("rules");
-            let faults = Faults::Random(seed);
+            let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 6_000_000 };
             let mut spec = trial.spec();
             // After all faults have healed, crash one member permanently.

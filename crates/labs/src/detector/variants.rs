@@ -18,9 +18,9 @@ use faultscope_framework::lab::{
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Message, Params, Rule, margin_us};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::Observations;
+use super::diagram_history::Observations;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, controls, diagram, monitor, properties, state};
+use super::{Node, World, controls, diagram, monitor, node_appearance, properties, state};
 
 /// The model of the failure detector.
 pub(super) struct DetectorModel;
@@ -234,7 +234,7 @@ impl LabModel for DetectorModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {

@@ -16,7 +16,7 @@ use faultscope_scene::{ColorToken, Rect};
 use faultscope_sim::Status;
 
 use self::marks::own_tint;
-use super::history::History;
+use super::diagram_history::History;
 use super::state::{leaders, participants};
 use super::{World, strings};
 use crate::lock::ensemble;

@@ -2,9 +2,9 @@
 //! known formulas.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings, engine};
@@ -60,20 +60,20 @@ fn deterministic_settings(nodes: u64) -> SettingOverrides {
 
 /// Counts the sent messages of the given kinds. The sample is censored if messages are still in flight at the
 /// end.
-fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> Sample {
+fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
     let mut count = 0_u32;
     run.play_with_observer(TRIAL_DURATION_US, u64::MAX, |_, step| {
         count += step.sent.iter().filter(|sent| kinds.contains(&sent.body.name())).count() as u32;
     });
     let is_quiescent = run.head().world.messages_in_flight().next().is_none();
-    if is_quiescent { Sample::Value(f64::from(count)) } else { Sample::Censored(f64::from(count)) }
+    if is_quiescent { TrialSample::Value(f64::from(count)) } else { TrialSample::Censored(f64::from(count)) }
 }
 
 /// The number of messages that the bully algorithm sends after the highest node crashes.
 pub(super) static BULLY_MESSAGES: Experiment =
     experiment::BULLY_MESSAGES.build(2, || vec![max_nodes_setting(20)], all_bully_series);
 
-fn all_bully_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn all_bully_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let mut all_series = Vec::new();
     for nodes in cluster_sizes(settings.number(setting::NODES)) {
         let n = nodes as f64;
@@ -89,10 +89,10 @@ fn all_bully_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     Ok(all_series)
 }
 
-fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> Series {
-    Series {
+fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> TrialSeries {
+    TrialSeries {
         name: format!("n = {nodes}, n{initiator}: {kind}"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
@@ -111,7 +111,7 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> S
 pub(super) static RING_ELECTION_MESSAGES: Experiment =
     experiment::RING_ELECTION_MESSAGES.build(500, || vec![max_nodes_setting(50)], all_ring_series);
 
-fn all_ring_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn all_ring_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let mut all_series = Vec::new();
     for nodes in cluster_sizes(settings.number(setting::NODES)) {
         let n = nodes as f64;
@@ -123,10 +123,10 @@ fn all_ring_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     Ok(all_series)
 }
 
-fn ring_series(nodes: u64, order: &'static str, value: f64) -> Series {
-    Series {
+fn ring_series(nodes: u64, order: &'static str, value: f64) -> TrialSeries {
+    TrialSeries {
         name: format!("n = {nodes}, {order}"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
@@ -143,11 +143,11 @@ pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.buil
     all_tie_series,
 );
 
-fn all_tie_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let numbers = settings.number(setting::NUMBERS);
-    let series = |nodes: u64| Series {
+    let series = |nodes: u64| TrialSeries {
         name: format!("n = {nodes}, M = {numbers}"),
-        measure: Measure::Fraction,
+        measure: SampleUnit::Fraction,
         statistics: mean_with_reference(tie_probability(nodes, numbers)),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
@@ -156,7 +156,7 @@ fn all_tie_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             run.play_until(TRIAL_DURATION_US, u64::MAX);
             let participants = state::participants((&run.head().world).into());
             let leaders = participants.filter_map(state::leader_view).filter(|view| view.is_leader).count();
-            Sample::Value(f64::from(u8::from(leaders > 1)))
+            TrialSample::Value(f64::from(u8::from(leaders > 1)))
         }),
     };
     Ok([2, 3, 5, 10, 20].map(series).into())
@@ -197,7 +197,7 @@ mod tests {
             let largest = format!("n = {nodes},");
             for series in exact.chain(ring).filter(|series| series.name.starts_with(&largest)) {
                 let expected = series.statistics[0].reference.map(|expected| expected.value);
-                assert_eq!((series.trial)(1), Sample::Value(expected.unwrap()), "{}", series.name);
+                assert_eq!((series.trial)(1), TrialSample::Value(expected.unwrap()), "{}", series.name);
             }
         }
     }
@@ -223,7 +223,7 @@ mod tests {
             let measured =
                 samples.iter().map(|sample| (sample - expected) * (sample - expected)).sum::<f64>() / 300.0;
             let variance =
-                if series.measure == Measure::Fraction { expected * (1.0 - expected) } else { measured };
+                if series.measure == SampleUnit::Fraction { expected * (1.0 - expected) } else { measured };
             let tolerance = 4.5 * (variance / 300.0).sqrt() + 1e-9;
             assert!((mean - expected).abs() <= tolerance, "{}: {mean} {expected}", series.name);
         }

@@ -3,11 +3,11 @@
 //! All variants run [`faultscope_protocol::election`]. Three of them elect through the servers of
 //! [`faultscope_protocol::coordination`].
 
-mod appearance;
 mod controls;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

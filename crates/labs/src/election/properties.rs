@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
-use faultscope_protocol::coordination::{Change, Note as ServiceNote};
+use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::Note;
 use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
 
@@ -16,7 +16,7 @@ pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
         Property::new(
             "one-leader-an-epoch",
             PropertyKind::Always,
-            TypedMonitor::boxed(Leaders::default(), one_leader_per_epoch),
+            TypedMonitor::boxed(LeadersByEpoch::default(), one_leader_per_epoch),
         ),
         Property::new(
             "same-leader",
@@ -41,12 +41,12 @@ pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
 
 /// The first leader observed in each epoch.
 #[derive(Clone, Default, Hash)]
-struct Leaders {
+struct LeadersByEpoch {
     by_epoch: PersistentMap<u32, NodeId>,
 }
 
 /// Checks that each epoch has at most one leader.
-fn one_leader_per_epoch(state: &mut Leaders, world: World<'_>, step: Step<'_>) -> Observation {
+fn one_leader_per_epoch(state: &mut LeadersByEpoch, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     let Some(view) = world.node(id).and_then(leader_view).filter(|view| view.is_leader) else {
         return Observation::NotApplicable;
@@ -161,7 +161,8 @@ fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) ->
         if let Note::Watches { .. } = note {
             signal = Observation::Held;
         }
-        let Note::Service(ServiceNote::WatchFired { client, path, change: Change::Deleted, .. }) = note
+        let Note::Service(ServiceNote::WatchFired { client, path, change: WatchedChange::Deleted, .. }) =
+            note
         else {
             continue;
         };

@@ -20,9 +20,9 @@ use faultscope_protocol::election::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::History;
+use super::diagram_history::History;
 use super::strings::{self, command, setting, variant};
-use super::{Node, World, appearance, controls, diagram, properties, state};
+use super::{Node, World, controls, diagram, node_appearance, properties, state};
 
 /// The model of the election lab.
 pub(super) struct ElectionModel {
@@ -263,7 +263,7 @@ impl LabModel for ElectionModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -293,7 +293,7 @@ impl LabModel for ElectionModel {
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        appearance::epoch_label(epoch)
+        node_appearance::epoch_label(epoch)
     }
 }
 

@@ -17,8 +17,8 @@ use faultscope_protocol::replication::{Log, Record, Write};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status;
 
-use super::history::History;
-use super::{Node, World, appearance, state, strings};
+use super::diagram_history::History;
+use super::{Node, World, node_appearance, state, strings};
 
 /// Draws the whole diagram.
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
@@ -59,7 +59,7 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let Some(node) = world.node(WITNESS_ID) else { return };
     let Some(Failover::Witness(witness)) = node.machine() else { return };
     let lang = diagram.lang();
-    let site = appearance::site_name(witness.view.active, lang);
+    let site = node_appearance::site_name(witness.view.active, lang);
     let mut widgets = diagram.widgets(WITNESS_ID);
     let line_height = (inside.height / 2.0).max(13.0);
     widgets.text(
@@ -97,7 +97,7 @@ fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let choices = [order.as_str(), brief.as_deref().unwrap_or_default()];
     widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, style.status_tint.text());
     let Some(site) = client.site else { return };
-    let name = appearance::site_name(site, lang);
+    let name = node_appearance::site_name(site, lang);
     let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
     let choices = [&*cached.fill(lang, &[("site", &name)]), &format!("→ {name}"), &name];
     widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, ColorToken::InkSoft);
@@ -118,7 +118,7 @@ fn draw_site(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, nod
     let mut zone = diagram.widgets(None).zone(rect, title, Tint::Neutral);
     zone.take_top(if title.is_empty() { 0.0 } else { 4.0 });
     let mut style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
-    let summary = appearance::appearance(world, node, lang);
+    let summary = node_appearance::appearance(world, node, lang);
     let is_split = state::is_split_brain(world);
     (style.status, style.status_tint) = (summary.role, if is_split { Tint::Danger } else { Tint::Neutral });
     if is_split {
@@ -248,7 +248,7 @@ pub(super) fn message_style(
 ) -> MessageStyle {
     let named = MessageStyle::labeled(faultscope_core::Message::name(message));
     let epoch_at = |site: NodeId| world.node(site).and_then(state::site_of).map_or(0, |site| site.view.epoch);
-    let site_chip = |site: NodeId, tint: Tint| Chip::new(appearance::site_name(site, lang), tint);
+    let site_chip = |site: NodeId, tint: Tint| Chip::new(node_appearance::site_name(site, lang), tint);
     match *message {
         Message::Lookup if from.is_client() => MessageStyle::labeled("DNS?"),
         Message::Address { site } => {

@@ -2,9 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::builder::{SettingOverrides as Pairs, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides as Pairs, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::{SettingKey, Settings, engine};
@@ -75,11 +75,13 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
             let expected_values = [detect, decide, start, rediscovery, detect + decide + start + rediscovery];
             let names = ["1 detect", "2 decide", "3 start", "4 TTL", "RTO"];
             let all_series =
-                names.into_iter().zip(expected_values).enumerate().map(|(phase, (name, expected))| Series {
-                    name: name.to_owned(),
-                    measure: Measure::Time,
-                    statistics: expected_mean(expected),
-                    trial: Box::new(move |seed| outage_trial(phases_us, seed, phase)),
+                names.into_iter().zip(expected_values).enumerate().map(|(phase, (name, expected))| {
+                    TrialSeries {
+                        name: name.to_owned(),
+                        measure: SampleUnit::Time,
+                        statistics: expected_mean(expected),
+                        trial: Box::new(move |seed| outage_trial(phases_us, seed, phase)),
+                    }
                 });
             Ok(all_series.collect())
         },
@@ -95,7 +97,7 @@ const HEARTBEAT_US: u64 = 2_000;
 const RETRY_US: u64 = 10_000;
 
 /// Crashes site 1 and returns the duration of phase `phase`, or of the whole outage if it is 4.
-fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
+fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> TrialSample {
     let mut overrides = to_overrides(&[
         (lab_setting::CLIENTS.key, "1"),
         (engine::LATENCY_US.key, &format!("{LATENCY_US}-{LATENCY_US}")),
@@ -132,7 +134,7 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> Sample {
     let (from, until) = if phase < 4 { (phase, phase + 1) } else { (0, 4) };
     let elapsed =
         milestones.get(from).zip(milestones.get(until)).map(|(from_us, until_us)| until_us - from_us);
-    elapsed.map_or(Sample::Discarded, |us| Sample::Value(us as f64))
+    elapsed.map_or(TrialSample::Discarded, |us| TrialSample::Value(us as f64))
 }
 
 /// Returns a run with a one-way latency of `site_latency_us` between the sites. Other links are unchanged.
@@ -157,14 +159,14 @@ pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new,
     let series = |name: &str,
                   variant: &'static VariantRow<FailoverModel>,
                   site_latency_us: u64,
-                  expected: f64| Series {
+                  expected: f64| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: expected_mean(expected),
         trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
     };
     let rate = 3.0 / WRITE_PERIOD_US as f64;
-    let mut all_series: Vec<Series> = [10_000, 50_000, 200_000]
+    let mut all_series: Vec<TrialSeries> = [10_000, 50_000, 200_000]
         .map(|us| series(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
         .into();
     all_series.push(series("sync, 50 ms", &WITH_WITNESS, 50_000, 0.0));
@@ -174,7 +176,7 @@ pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new,
 /// The time between a client's writes: a round trip plus its think time.
 const WRITE_PERIOD_US: u64 = 20_000;
 
-fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
+fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> TrialSample {
     let overrides = to_overrides(&[
         (lab_setting::CLIENTS.key, "3"),
         (engine::LATENCY_US.key, "1000-1000"),
@@ -190,7 +192,7 @@ fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64
     let is_on_standby = |world: World<'_>, write: &Write| {
         world.node(SITES[1]).and_then(site_of).is_some_and(|site| site.log.contains(*write))
     };
-    Sample::Value(
+    TrialSample::Value(
         acknowledged.iter().filter(|write| !is_on_standby((&run.head().world).into(), write)).count() as f64,
     )
 }
@@ -200,9 +202,9 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
     let series = |name: &str,
                   variant: &'static VariantRow<FailoverModel>,
                   site_latency_us: u64,
-                  round_trips: u64| Series {
+                  round_trips: u64| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Time,
+        measure: SampleUnit::Time,
         statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
         trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
     };
@@ -214,7 +216,7 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
     ])
 });
 
-fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> Sample {
+fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> TrialSample {
     let overrides = to_overrides(&[
         (lab_setting::CLIENTS.key, "1"),
         (engine::LATENCY_US.key, "1000-1000"),
@@ -234,5 +236,5 @@ fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed
             }
         },
     );
-    if count == 0 { Sample::Discarded } else { Sample::Value(sum_us as f64 / f64::from(count)) }
+    if count == 0 { TrialSample::Discarded } else { TrialSample::Value(sum_us as f64 / f64::from(count)) }
 }

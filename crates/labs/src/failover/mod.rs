@@ -3,11 +3,11 @@
 //! All variants run [`faultscope_protocol::failover`]. They differ in whether failover is automatic and in
 //! which rule is disabled.
 
-mod appearance;
 mod controls;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

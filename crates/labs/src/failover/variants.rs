@@ -20,9 +20,9 @@ use faultscope_protocol::failover::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::History;
+use super::diagram_history::History;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, Step, World, appearance, controls, diagram, properties, state};
+use super::{Node, Step, World, controls, diagram, node_appearance, properties, state};
 
 /// The model of the failover protocol.
 pub(super) struct FailoverModel;
@@ -189,7 +189,7 @@ impl LabModel for FailoverModel {
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node.id, lang)
+        node_appearance::node_name(world, node.id, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
@@ -211,7 +211,7 @@ impl LabModel for FailoverModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

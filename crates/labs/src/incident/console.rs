@@ -5,9 +5,9 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::console::{Console, Gauge, OnCallLogEntry};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Phase, Replica};
+use faultscope_framework::lab::on_call_console::{MetricReading, OnCallConsole, OnCallLogEntry};
+use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
 
 use super::{World, strings};
 
@@ -23,7 +23,7 @@ pub(super) fn find(world: World<'_>) -> Option<(NodeId, &incident::Console)> {
 }
 
 /// Returns the console's contents, or `None` if remediation is automatic.
-pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
+pub(super) fn console(world: World<'_>, lang: Lang) -> Option<OnCallConsole> {
     let (id, console) = find(world)?;
     let received = console.lines.iter().map(|line| OnCallLogEntry {
         written_us: line.written_us,
@@ -43,7 +43,7 @@ pub(super) fn console(world: World<'_>, lang: Lang) -> Option<Console> {
     });
     let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
     sort_by_key(&mut lines, |line| line.received_us);
-    Some(Console { gauges: gauges(console, world.now_us(), lang), lines })
+    Some(OnCallConsole { gauges: gauges(console, world.now_us(), lang), lines })
 }
 
 /// Returns the caller and callee of each call that was recently logged as failed.
@@ -63,7 +63,7 @@ pub(super) fn failed_calls(
 pub(super) fn health(has_responded: bool, replica: Option<Replica>, lang: Lang) -> (String, Severity) {
     match replica {
         _ if !has_responded => (strings::CHECK_FAILS.get(lang).to_owned(), Severity::Danger),
-        Some(Replica { phase: Phase::Starting, .. }) => {
+        Some(Replica { phase: ReplicaPhase::Starting, .. }) => {
             (strings::STARTING.get(lang).to_owned(), Severity::Warn)
         }
         Some(Replica { crashes: crashes @ 1.., .. }) => {
@@ -74,10 +74,14 @@ pub(super) fn health(has_responded: bool, replica: Option<Replica>, lang: Lang) 
 }
 
 /// Returns the dashboard's latest values as text, which is also what a screen reader gets.
-fn gauges(console: &incident::Console, now_us: u64, lang: Lang) -> Vec<Gauge> {
+fn gauges(console: &incident::Console, now_us: u64, lang: Lang) -> Vec<MetricReading> {
     let Some((received_us, report)) = &console.report else { return Vec::new() };
-    let gauge =
-        |name: String, value: String, severity| Gauge { name, value, received_us: *received_us, severity };
+    let gauge = |name: String, value: String, severity| MetricReading {
+        name,
+        value,
+        received_us: *received_us,
+        severity,
+    };
     let counts =
         [("failed", &*report.failed.to_string()), ("all", &*(report.ok + report.failed).to_string())];
     let severity = if report.failed > 0 { Severity::Danger } else { Severity::Normal };

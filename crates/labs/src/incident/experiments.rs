@@ -1,9 +1,9 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
 use faultscope_protocol::incident::{Note, Params, Reply, Service};
@@ -43,9 +43,9 @@ pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.b
     |settings: &Settings| {
         let uptime_percent = settings.number(setting::UP);
         let down = 1.0 - uptime_percent as f64 / 100.0;
-        let series = |name: String, replicas: u32, is_correlated: bool| Series {
+        let series = |name: String, replicas: u32, is_correlated: bool| TrialSeries {
             name,
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: expected_mean(1.0 - down.powi(replicas as i32)),
             trial: Box::new(move |seed| availability_trial(seed, replicas, uptime_percent, is_correlated)),
         };
@@ -59,7 +59,7 @@ const CYCLE_US: u64 = 20 * SECOND_US;
 const TRIAL_US: u64 = 600 * SECOND_US;
 const PROBE_INTERVAL_US: u64 = SECOND_US;
 
-fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlated: bool) -> Sample {
+fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlated: bool) -> TrialSample {
     // Disable automatic remediation so that hosts recover only on schedule, and make start-up negligible.
     let overrides = to_overrides(&[
         (lab_setting::REDUNDANCY.key, &replicas.to_string()),
@@ -112,7 +112,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
             ok += u32::from(*reply == Reply::Bought);
         }
     });
-    if total == 0 { Sample::Discarded } else { Sample::Value(f64::from(ok) / f64::from(total)) }
+    if total == 0 { TrialSample::Discarded } else { TrialSample::Value(f64::from(ok) / f64::from(total)) }
 }
 
 /// Measures the four stages of an incident, and their sum.
@@ -138,9 +138,9 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             let names = ["1 detect", "2 locate", "3 recover", "4 restore", "1–4"];
             let all_series = names.into_iter().zip(expected_values.into_iter().chain([sum])).enumerate();
             Ok(all_series
-                .map(|(stage_index, (name, expected))| Series {
+                .map(|(stage_index, (name, expected))| TrialSeries {
                     name: name.to_owned(),
-                    measure: Measure::Time,
+                    measure: SampleUnit::Time,
                     statistics: expected_mean(expected),
                     trial: Box::new(move |seed| stage_trial([check, hold, start], seed, stage_index)),
                 })
@@ -152,7 +152,7 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
 const CHECK_TIMEOUT_US: u64 = 60_000;
 
 /// Crashes a shop host and returns the duration of stage `stage_index`, or of the whole incident if it is 4.
-fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usize) -> Sample {
+fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usize) -> TrialSample {
     let overrides = to_overrides(&[
         (lab_setting::CHECK_US.key, &check_us.to_string()),
         (lab_setting::HOLD.key, &hold.to_string()),
@@ -182,5 +182,5 @@ fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usi
     let (from, until) = if stage_index < 4 { (stage_index, stage_index + 1) } else { (0, 4) };
     let elapsed =
         milestones.get(from).zip(milestones.get(until)).map(|(from_us, until_us)| until_us - from_us);
-    elapsed.map_or(Sample::Discarded, |us| Sample::Value(us as f64))
+    elapsed.map_or(TrialSample::Discarded, |us| TrialSample::Value(us as f64))
 }

@@ -4,12 +4,12 @@
 //! All variants run [`faultscope_protocol::incident`]. One naive variant has no redundancy and the other
 //! blames the wrong host. Times are far shorter than in production so that a whole incident can be watched.
 
-mod appearance;
 mod console;
 mod controls;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

@@ -3,8 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, HOST, Host, HostFault, Incident, IncidentNode, Job, MONITOR, MONITOR_ID, Monitor,
-    Service, Stable, hosts,
+    BALANCER, CONSOLE, HOST, Host, HostFault, Incident, IncidentNode, MONITOR, MONITOR_ID, Monitor, Service,
+    ServiceVersion, Stable, hosts,
 };
 use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
@@ -51,7 +51,7 @@ fn role_name(node: Node<'_>) -> &'static str {
     }
 }
 
-const fn service_name(job: Job) -> &'static str {
+const fn service_name(job: ServiceVersion) -> &'static str {
     match job.service {
         Service::Shop => "shop",
         Service::Stock => "stock",

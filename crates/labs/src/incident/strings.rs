@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::detector::monitor::{SpanStatus, Trace};
 use faultscope_protocol::incident::{
-    Command, ConsoleEvent, Job, Message, Note, OperatorAction, Replica, Reply, Service,
+    Command, ConsoleEvent, Message, Note, OperatorAction, Replica, Reply, Service, ServiceVersion,
 };
 
 include!(concat!(env!("OUT_DIR"), "/incident/incident.rs"));
@@ -20,7 +20,7 @@ fn format_outcome(trace: &Trace) -> String {
 }
 
 /// Returns a job's service name, with the version unless it is 1.
-pub(super) fn job_name(job: &Job, lang: faultscope_framework::lab::i18n::Lang) -> String {
+pub(super) fn job_name(job: &ServiceVersion, lang: faultscope_framework::lab::i18n::Lang) -> String {
     let service = service_name(job.service).get(lang);
     if job.version > 1 { format!("{service} v{}", job.version) } else { service.to_owned() }
 }
@@ -38,7 +38,7 @@ pub(super) const fn service_name(service: Service) -> faultscope_framework::lab:
 }
 
 /// Formats an optional job for a message label.
-fn format_job(job: Option<&Job>) -> String {
+fn format_job(job: Option<&ServiceVersion>) -> String {
     job.map_or_else(|| "–".to_owned(), |job| job_name(job, faultscope_framework::lab::i18n::Lang::En))
 }
 

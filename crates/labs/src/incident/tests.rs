@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::lesson::{Lesson, Player};
@@ -85,7 +85,7 @@ fn monitors_agree_with_oracle() {
         for seed in oracle_seeds(8) {
             let settings = Settings::defaults(&variant.settings());
             let needed_us = variant.settle_time_us(&settings);
-            let faults = Faults::Random(seed);
+            let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: TRIAL_US };
             let single_crash =
                 format!("incident:{};r1;s{seed};@{}crash.n3", variant.info().id, 1_000_000 + seed * 997);

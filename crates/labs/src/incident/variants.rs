@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::console::Console;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
 use faultscope_framework::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
+use faultscope_framework::lab::on_call_console::OnCallConsole;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, DISABLED_RULES_KEY, ParsedCommand, Setting,
@@ -24,9 +24,9 @@ use faultscope_protocol::incident::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::IncidentHistory;
+use super::diagram_history::IncidentHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, console, controls, diagram, properties, state};
+use super::{Node, World, console, controls, diagram, node_appearance, properties, state};
 
 /// The model of the incident response protocol.
 pub(super) struct IncidentModel;
@@ -268,11 +268,11 @@ impl LabModel for IncidentModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::name(node).get(lang).to_owned()
+        node_appearance::name(node).get(lang).to_owned()
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
@@ -293,7 +293,7 @@ impl LabModel for IncidentModel {
         controls::controls(world)
     }
 
-    fn console(&self, world: World<'_>, lang: Lang) -> Option<Console> {
+    fn console(&self, world: World<'_>, lang: Lang) -> Option<OnCallConsole> {
         console::console(world, lang)
     }
 }

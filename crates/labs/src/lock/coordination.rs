@@ -6,7 +6,7 @@ use faultscope_protocol::coordination::{Client, Role, Server, SessionState};
 use serde_json::{Value, json};
 
 pub(super) mod words {
-    use faultscope_protocol::coordination::{Change, Message, Note, OpError, OpResult};
+    use faultscope_protocol::coordination::{Message, Note, OpError, OpResult, WatchedChange};
 
     use super::last_part;
 

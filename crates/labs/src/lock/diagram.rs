@@ -18,8 +18,8 @@ use faultscope_protocol::lock::{Client, Message, Owner, Params, RESOURCE, StoreC
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status;
 
-use super::appearance::{activity, client_tint};
-use super::history::History;
+use super::diagram_history::History;
+use super::node_appearance::{activity, client_tint};
 use super::{Node, World, ensemble, state, strings};
 
 /// Draws the whole diagram.

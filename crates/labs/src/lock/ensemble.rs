@@ -9,7 +9,7 @@ use faultscope_framework::lab::diagram::{
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::coordination::{
-    Client, Message, Op, OpResult, Role, Server, SessionId, State, Znode,
+    Client, ClientOperation, Message, OpResult, Role, Server, SessionId, State, Znode,
 };
 use faultscope_protocol::lock::Owner;
 use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
@@ -91,9 +91,10 @@ pub(crate) fn message_style(message: &Message) -> MessageStyle {
         MessageStyle::labeled(label).with_payload(Chip::new(znode_label(path), Tint::Neutral))
     };
     match message {
-        Message::Request { op: op @ (Op::Exists { path, .. } | Op::Delete { path, .. }), .. } => {
-            with_znode(op.name(), path)
-        }
+        Message::Request {
+            op: op @ (ClientOperation::Exists { path, .. } | ClientOperation::Delete { path, .. }),
+            ..
+        } => with_znode(op.name(), path),
         Message::Response { answer: OpResult::Created { path, .. }, .. } => with_znode("created", path),
         Message::WatchEvent { fired, .. } => with_znode(faultscope_core::Message::name(message), &fired.path),
         Message::Request { .. } | Message::Response { .. } | Message::SessionExpired { .. } => {

@@ -1,9 +1,9 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -81,12 +81,12 @@ fn product_settings(product: ProductPreset) -> SettingOverrides {
 /// Measures the time for a crashed holder's lock to pass to another client.
 pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec::new, session_series);
 
-fn session_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn session_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64, source| ReportedStatistic::with_reference(statistic, seconds * 1e6, source);
-    let series = |name: &str, reported, product, leader_crashes| Series {
+    let series = |name: &str, reported, product, leader_crashes| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Time,
+        measure: SampleUnit::Time,
         statistics: reported,
         trial: Box::new(move |seed| handover_time(seed, product, leader_crashes)),
     };
@@ -109,7 +109,7 @@ fn session_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Returns the time from the holder's crash until the next client acquires the lock.
-fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Sample {
+fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> TrialSample {
     let [holder, next] = [1, 2].map(NodeId::client);
     // n1 is the resource, so the ensemble starts at n2.
     let leader = NodeId::server(2);
@@ -137,19 +137,19 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Sam
             }
         });
         if steps_run == 0 {
-            return Sample::Censored(TRIAL_TIMEOUT_US as f64);
+            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
         }
     }
-    acquired_us.map_or(Sample::Discarded, |at_us| Sample::Value((at_us - crash_us) as f64))
+    acquired_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - crash_us) as f64))
 }
 
 /// Measures the number of simultaneous holders after a failover, with and without clock skew.
 pub(super) static CLOCK: Experiment = experiment::LOCK_CLOCK.build(20, Vec::new, clock_series);
 
-fn clock_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
-    let series = |name: &str, reported, ahead_us| Series {
+fn clock_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let series = |name: &str, reported, ahead_us| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: vec![reported],
         trial: Box::new(move |seed| holders_after_failover(seed, ahead_us)),
     };
@@ -164,7 +164,7 @@ fn clock_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Counts the clients that believe they hold the lock two seconds after a failover.
-fn holders_after_failover(seed: u64, ahead_us: i64) -> Sample {
+fn holders_after_failover(seed: u64, ahead_us: i64) -> TrialSample {
     let [master, replica] = [2, 3].map(NodeId::server);
     let [first, second] = [1, 2].map(NodeId::client);
     let actions = vec![
@@ -178,7 +178,7 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> Sample {
     run.play_until(4 * SECOND_US, u64::MAX);
     let clients = World::from(&run.head().world).clients().filter_map(Node::machine);
     let holds = |machine: &&Lock| matches!(machine, Lock::Client(client) if client.holding.is_some());
-    Sample::Value(clients.filter(holds).count() as f64)
+    TrialSample::Value(clients.filter(holds).count() as f64)
 }
 
 #[cfg(test)]
@@ -211,7 +211,7 @@ mod tests {
     fn skewed_replica_grants_lock_twice() {
         assert_eq!(
             [0, 20_000_000].map(|ahead_us| holders_after_failover(1, ahead_us)),
-            [1.0, 2.0].map(Sample::Value)
+            [1.0, 2.0].map(TrialSample::Value)
         );
     }
 }

@@ -22,12 +22,12 @@ const HISTORY_PER_CLIENT: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Grant {
     owner: Owner,
-    expiry: Expiry,
+    expiry: ExpiryCondition,
 }
 
 /// The condition under which a grant expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Expiry {
+enum ExpiryCondition {
     Never,
     /// At this time, in microseconds.
     At(u64),
@@ -37,7 +37,7 @@ enum Expiry {
 
 /// A lock event derived from a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Event {
+pub(super) enum LockEvent {
     /// The service granted the lock.
     Granted {
         /// The new holder.
@@ -76,13 +76,14 @@ pub(super) struct GrantTracker {
 
 impl GrantTracker {
     /// Records a step and returns its events in order.
-    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<Event> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<LockEvent> {
         let mut events = Vec::new();
         let params = world.params();
         let Some(params) = params else { return events };
         if step.kind == StepKind::Crash {
-            let has_ended =
-                |grant: &Grant| grant.expiry == Expiry::Never && Some(grant.owner.client) == step.node;
+            let has_ended = |grant: &Grant| {
+                grant.expiry == ExpiryCondition::Never && Some(grant.owner.client) == step.node
+            };
             self.active.retain(|grant| !has_ended(grant));
         }
         let may_commit =
@@ -96,7 +97,7 @@ impl GrantTracker {
         for sent in step.sent() {
             match *sent.body {
                 Message::SetNx { owner, .. } => self.record_request(owner, step.at_us),
-                Message::Value { owner, .. } => events.push(Event::Served { owner, is_write: false }),
+                Message::Value { owner, .. } => events.push(LockEvent::Served { owner, is_write: false }),
                 _ => {}
             }
         }
@@ -122,7 +123,13 @@ impl GrantTracker {
         }
     }
 
-    fn on_note(&mut self, world: World<'_>, params: &Params, step: Step<'_>, note: &Note) -> Option<Event> {
+    fn on_note(
+        &mut self,
+        world: World<'_>,
+        params: &Params,
+        step: Step<'_>,
+        note: &Note,
+    ) -> Option<LockEvent> {
         match *note {
             Note::Granted { owner, token } if params.variant.uses_service() => self.check_claim(owner, token),
             // The client may be counting stale votes, so rely on the masters' notes instead.
@@ -133,7 +140,7 @@ impl GrantTracker {
                 Some(self.record_grant(world, step.at_us, Grant { owner, expiry }, token, self.grant_count))
             }
             Note::MasterGranted { owner } => self.on_master_granted(world, params, step, owner),
-            Note::Accepted { owner, .. } => Some(Event::Served { owner, is_write: true }),
+            Note::Accepted { owner, .. } => Some(LockEvent::Served { owner, is_write: true }),
             Note::LetGo { owner }
             | Note::LeaseEnded { owner }
             | Note::TooLate { owner, .. }
@@ -153,10 +160,10 @@ impl GrantTracker {
         self.active.retain(|grant| grant.owner != owner);
     }
 
-    fn lease_expiry(&self, owner: Owner, params: &Params) -> Expiry {
-        let Some(lease_us) = params.lease_us() else { return Expiry::Never };
+    fn lease_expiry(&self, owner: Owner, params: &Params) -> ExpiryCondition {
+        let Some(lease_us) = params.lease_us() else { return ExpiryCondition::Never };
         let request = self.request_times.iter().find(|(entry, _)| *entry == owner);
-        Expiry::At(request.map_or(0, |&(_, requested_us)| requested_us.saturating_add(lease_us)))
+        ExpiryCondition::At(request.map_or(0, |&(_, requested_us)| requested_us.saturating_add(lease_us)))
     }
 
     /// Records a Redlock master's vote. Reaching a majority within the lease grants the lock.
@@ -166,7 +173,7 @@ impl GrantTracker {
         params: &Params,
         step: Step<'_>,
         owner: Owner,
-    ) -> Option<Event> {
+    ) -> Option<LockEvent> {
         let master = step.node?;
         let grant = Grant { owner, expiry: self.lease_expiry(owner, params) };
         if !grant.is_active(step.at_us)
@@ -186,7 +193,7 @@ impl GrantTracker {
     }
 
     /// Records a newly committed coordination state, granting the lock to its first znode.
-    fn on_commit(&mut self, world: World<'_>, state: &State, variant: Variant) -> Option<Event> {
+    fn on_commit(&mut self, world: World<'_>, state: &State, variant: Variant) -> Option<LockEvent> {
         self.committed = state.zxid;
         self.queue = state::queued_znodes(state)
             .into_iter()
@@ -195,24 +202,25 @@ impl GrantTracker {
         for (owner, rank) in self.queue.clone() {
             self.record_rank(owner, rank);
         }
-        let has_ended =
-            |expiry| matches!(expiry, Expiry::WithSession(session) if !state.sessions.contains_key(&session));
+        let has_ended = |expiry| matches!(expiry, ExpiryCondition::WithSession(session) if !state.sessions.contains_key(&session));
         self.active.retain(|grant| !has_ended(grant.expiry));
         let first = state::znode_grant(state, variant);
         let previous = std::mem::replace(&mut self.holder, first.map(|first| first.owner));
         let first = first.filter(|first| previous != Some(first.owner))?;
-        let grant =
-            Grant { owner: first.owner, expiry: first.session.map_or(Expiry::Never, Expiry::WithSession) };
+        let grant = Grant {
+            owner: first.owner,
+            expiry: first.session.map_or(ExpiryCondition::Never, ExpiryCondition::WithSession),
+        };
         let rank = self.rank(first.owner)?;
         Some(self.record_grant(world, 0, grant, first.token, rank))
     }
 
     /// Checks a client's claim to the lock. A claim from a stale read, whose znode is gone, grants nothing.
     /// If the znode exists, any other holder is a conflict.
-    fn check_claim(&self, owner: Owner, token: Option<u64>) -> Option<Event> {
+    fn check_claim(&self, owner: Owner, token: Option<u64>) -> Option<LockEvent> {
         let holder = self.holder.filter(|holder| *holder != owner)?;
         let is_queued = self.queue.iter().any(|(entry, _)| *entry == owner);
-        is_queued.then_some(Event::Granted { owner, token, other: Some(holder) })
+        is_queued.then_some(LockEvent::Granted { owner, token, other: Some(holder) })
     }
 
     fn record_grant(
@@ -222,7 +230,7 @@ impl GrantTracker {
         grant: Grant,
         token: Option<u64>,
         rank: u64,
-    ) -> Event {
+    ) -> LockEvent {
         let owner = grant.owner;
         self.active.retain(|entry| entry.owner.client != owner.client && entry.is_active(at_us));
         let other = self.active.first().map(|entry| entry.owner);
@@ -230,7 +238,7 @@ impl GrantTracker {
             self.active.push(grant);
         }
         self.record_rank(owner, rank);
-        Event::Granted { owner, token, other }
+        LockEvent::Granted { owner, token, other }
     }
 
     fn record_rank(&mut self, owner: Owner, rank: u64) {
@@ -249,7 +257,7 @@ impl GrantTracker {
 
 impl Grant {
     fn is_active(&self, at_us: u64) -> bool {
-        !matches!(self.expiry, Expiry::At(until_us) if until_us <= at_us)
+        !matches!(self.expiry, ExpiryCondition::At(until_us) if until_us <= at_us)
     }
 }
 

@@ -3,14 +3,14 @@
 //! Every variant runs [`faultscope_protocol::lock`]. `grant_tracker` tracks the service's grants for the monitors,
 //! and `state` derives the node state shown in diagrams and traces.
 
-mod appearance;
 mod controls;
 pub(crate) mod coordination;
 mod diagram;
+mod diagram_history;
 pub(crate) mod ensemble;
 mod experiments;
 mod grant_tracker;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

@@ -5,7 +5,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::grant_tracker::{Event, GrantTracker};
+use super::grant_tracker::{GrantTracker, LockEvent};
 use super::strings::setting;
 use super::{Node, Step, World, state};
 
@@ -100,11 +100,11 @@ fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
 
 fn service_exclusive(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
     most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
-        Event::Granted { owner, other: Some(other), .. } => {
+        LockEvent::Granted { owner, other: Some(other), .. } => {
             Observation::Violated(vec![("first", client_name(other)), ("second", client_name(owner))])
         }
-        Event::Granted { .. } => Observation::Held,
-        Event::Served { .. } => Observation::NotApplicable,
+        LockEvent::Granted { .. } => Observation::Held,
+        LockEvent::Served { .. } => Observation::NotApplicable,
     }))
 }
 
@@ -136,7 +136,7 @@ struct StaleWriteState {
 fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_>) -> Observation {
     let events = monitor.tracker.observe(world, step);
     most_severe(events.into_iter().map(|event| {
-        let Event::Served { owner, is_write } = event else { return Observation::NotApplicable };
+        let LockEvent::Served { owner, is_write } = event else { return Observation::NotApplicable };
         let Some(rank) = monitor.tracker.rank(owner) else { return Observation::NotApplicable };
         match monitor.latest.filter(|&(latest, _)| latest > rank) {
             Some((_, later)) if is_write => {
@@ -161,7 +161,7 @@ struct GrantLiveness {
 
 fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -> Observation {
     let mut events = monitor.tracker.observe(world, step).into_iter();
-    let is_granted = events.any(|event| matches!(event, Event::Granted { .. }));
+    let is_granted = events.any(|event| matches!(event, LockEvent::Granted { .. }));
     if is_granted {
         monitor.since_us = None;
     }
@@ -212,7 +212,7 @@ struct TokenState {
 fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -> Observation {
     let events = monitor.tracker.observe(world, step);
     most_severe(events.into_iter().map(|event| {
-        let Event::Granted { owner, token: Some(token), .. } = event else {
+        let LockEvent::Granted { owner, token: Some(token), .. } = event else {
             return Observation::NotApplicable;
         };
         let previous = monitor.highest.replace(monitor.highest.unwrap_or(0).max(token));
@@ -282,12 +282,12 @@ impl MutexQueues {
 /// Checks that the lock is never granted while an earlier znode exists.
 fn znodes_in_order(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
     most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
-        Event::Granted { owner, .. } => match tracker.queued_ahead_of(owner) {
+        LockEvent::Granted { owner, .. } => match tracker.queued_ahead_of(owner) {
             Some(first) => {
                 Observation::Violated(vec![("first", client_name(first)), ("second", client_name(owner))])
             }
             None => Observation::Held,
         },
-        Event::Served { .. } => Observation::NotApplicable,
+        LockEvent::Served { .. } => Observation::NotApplicable,
     }))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::session::Session;
@@ -244,7 +244,7 @@ fn ledger_grants_match_disk_oracle() {
         let mut total_grants = 0;
         for seed in 0..12 {
             let settings = Settings::defaults(&variant.settings());
-            let faults = Faults::Random(seed);
+            let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
             let spec = if seed % 2 == 0 { trial.spec().to_string() } else { long_pauses(id, seed) };
             let session = run_until(&spec, 8_000_000);

@@ -23,9 +23,9 @@ use faultscope_protocol::lock::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::History;
+use super::diagram_history::History;
 use super::strings::{self, command, command_name, setting, variant};
-use super::{Node, World, appearance, controls, diagram, properties, state};
+use super::{Node, World, controls, diagram, node_appearance, properties, state};
 
 pub(super) struct LockModel {
     protocol: LockKind,
@@ -307,7 +307,7 @@ impl LabModel for LockModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(node, self.protocol, lang)
+        node_appearance::node_name(node, self.protocol, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
@@ -329,12 +329,12 @@ impl LabModel for LockModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     /// Returns the epoch of the service's current holder.
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        state::holders(world).first().map_or(0, |&client| appearance::client_epoch(client))
+        state::holders(world).first().map_or(0, |&client| node_appearance::client_epoch(client))
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

@@ -8,10 +8,10 @@ mod shuffle;
 mod tests;
 
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
-use faultscope_protocol::mapreduce::{BlockId, Message, Output, Rule};
+use faultscope_protocol::mapreduce::{BlockId, Message, OutputDestination, Rule};
 use faultscope_scene::{ColorToken, Rect};
 
-use super::tasks::{Job, Progress, TaskHistory, TaskView};
+use super::tasks::{Job, TaskHistory, TaskProgress, TaskView};
 use super::{World, strings};
 
 /// The smallest width at which input and output have columns of their own, in pixels.
@@ -64,7 +64,8 @@ pub(super) fn draw(world: World<'_>, history: &TaskHistory, diagram: &mut Diagra
 
 /// Names the columns and marks the active ones. A Spark program is labelled with its statements instead.
 fn draw_headings(job: &Job<'_>, diagram: &mut Diagram<'_>, headings: [Rect; 5]) {
-    let (in_memory, is_flat) = (job.params.output == Output::Memory, job.params.is_enabled(Rule::FlatMap));
+    let (in_memory, is_flat) =
+        (job.params.output == OutputDestination::Memory, job.params.is_enabled(Rule::FlatMap));
     let output = if in_memory { strings::CACHE_COLUMN } else { strings::OUTPUT_COLUMN };
     let mut names =
         [strings::INPUT_COLUMN, strings::MAP_COLUMN, strings::SHUFFLE_COLUMN, strings::REDUCE_COLUMN, output]
@@ -73,9 +74,9 @@ fn draw_headings(job: &Job<'_>, diagram: &mut Diagram<'_>, headings: [Rect; 5]) 
         (names[0], names[1], names[3]) =
             ("read(text)", if is_flat { "flatMap(split)" } else { "map(split)" }, "reduceByKey(+)");
     }
-    let is_done = |tasks: &[TaskView<'_>]| tasks.iter().all(|task| task.progress == Progress::Done);
+    let is_done = |tasks: &[TaskView<'_>]| tasks.iter().all(|task| task.progress == TaskProgress::Done);
     let is_active = |task: &TaskView<'_>| {
-        !matches!(task.progress, Progress::NotStarted | Progress::Done | Progress::Lost)
+        !matches!(task.progress, TaskProgress::NotStarted | TaskProgress::Done | TaskProgress::Lost)
     };
     let has_input = |task: &TaskView<'_>| (0..job.maps.len() as u16).all(|split| task.has_fetched(split));
     let is_placing = job.master.is_some_and(|master| !master.is_placed);

@@ -2,9 +2,9 @@
 //! reports.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::mapreduce::{BlockId, Params, Stable};
@@ -42,11 +42,11 @@ fn binomial(total: u64, chosen: u64) -> f64 {
     (0..chosen).map(|index| (total - index) as f64 / (index + 1) as f64).product()
 }
 
-fn block_loss_series(wiped: u64) -> Series {
+fn block_loss_series(wiped: u64) -> TrialSeries {
     let probability = binomial(WORKERS - REPLICAS, wiped - REPLICAS) / binomial(WORKERS, wiped);
-    Series {
+    TrialSeries {
         name: format!("{wiped} / {WORKERS}"),
-        measure: Measure::Fraction,
+        measure: SampleUnit::Fraction,
         statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, probability, words::FORMULA)],
         trial: Box::new(move |seed| {
             const WIPE_AT_US: u64 = 150_000;
@@ -67,11 +67,11 @@ fn block_loss_series(wiped: u64) -> Series {
             run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
             let world = World::from(&run.head().world);
             if !master(world).is_some_and(|master| master.is_placed) {
-                return Sample::Discarded;
+                return TrialSample::Discarded;
             }
             let has_block = |disk: &Stable| disk.blocks.contains_key(&BlockId::Text(0));
             let is_lost = !world.servers().any(|node| node.durable().is_some_and(has_block));
-            Sample::Value(f64::from(u8::from(is_lost)))
+            TrialSample::Value(f64::from(u8::from(is_lost)))
         }),
     }
 }
@@ -80,17 +80,17 @@ fn block_loss_series(wiped: u64) -> Series {
 pub(super) static STRAGGLER: Experiment =
     experiment::STRAGGLER.build(20, Vec::new, |_| Ok([20, 50, 100].map(straggler_series).into()));
 
-fn straggler_series(slow_ms: u64) -> Series {
-    Series {
+fn straggler_series(slow_ms: u64) -> TrialSeries {
+    TrialSeries {
         name: format!("{slow_ms} ms"),
-        measure: Measure::Fraction,
+        measure: SampleUnit::Fraction,
         // The paper measured a different cluster, so its figure is only quoted in the description.
         statistics: vec![ReportedStatistic::new(Statistic::Mean)],
         trial: Box::new(move |seed| {
             let [with, without] = ["none", "backup"].map(|rule| job_duration_us(rule, slow_ms * 1_000, seed));
             match with.zip(without) {
-                Some((with, without)) => Sample::Value(without as f64 / with as f64 - 1.0),
-                None => Sample::Discarded,
+                Some((with, without)) => TrialSample::Value(without as f64 / with as f64 - 1.0),
+                None => TrialSample::Discarded,
             }
         }),
     }
@@ -143,13 +143,13 @@ pub(super) const PRODUCTS: &[ProductPreset] = &[LOCAL, CLUSTER, MISSING_PAIRS];
 
 /// The conditions under which a Spark job fails or silently returns wrong counts.
 pub(super) static FAILURES: Experiment = experiment::SPARK_FAILURES.build(20, Vec::new, |_| {
-    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| Series {
+    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Fraction,
+        measure: SampleUnit::Fraction,
         statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, share, words::SPARK)],
         trial: Box::new(move |seed| match run_with_kills(product, kills, seed) {
-            Some(outcome) => Sample::Value(f64::from(u8::from(count(outcome)))),
-            None => Sample::Discarded,
+            Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
+            None => TrialSample::Discarded,
         }),
     };
     let fails = |outcome: JobOutcome| outcome == JobOutcome::Failed;

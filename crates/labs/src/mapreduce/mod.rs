@@ -3,16 +3,16 @@
 //! All variants run [`faultscope_protocol::mapreduce`]. They differ in where the output goes and which rule
 //! is disabled.
 
-mod appearance;
+mod cli_tool;
 mod diagram;
 mod experiments;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod tool;
 mod variants;
 
 use faultscope_framework::lab::Lab;
@@ -27,7 +27,7 @@ type Step<'a> = TypedStep<'a, MapReduce>;
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     // Keep the CLI tool out of the web build.
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[tool::TOOL] },
+    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),

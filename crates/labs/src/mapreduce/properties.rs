@@ -11,7 +11,7 @@ use super::{Step, World};
 
 /// Returns the lab's properties. `timeout_us` bounds how long a job or re-replication may take.
 pub(super) fn all(timeout_us: u64) -> Vec<Property> {
-    let [running, copying] = [Deadline { timeout_us, deadline_us: u64::MAX }; 2];
+    let [running, copying] = [LivenessDeadline { timeout_us, deadline_us: u64::MAX }; 2];
     vec![
         Property::new("sequential", PropertyKind::Always, TypedMonitor::boxed((), matches_sequential)),
         Property::new("counted-once", PropertyKind::Always, TypedMonitor::boxed((), counted_once)),
@@ -126,13 +126,13 @@ fn spans_two_racks((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
 
 /// A liveness deadline; `u64::MAX` while nothing is pending.
 #[derive(Clone, Copy, Hash)]
-struct Deadline {
+struct LivenessDeadline {
     timeout_us: u64,
     deadline_us: u64,
 }
 
 /// Checks that every input block eventually reaches its replication factor.
-fn fully_replicated(copying: &mut Deadline, world: World<'_>, step: Step<'_>) -> Observation {
+fn fully_replicated(copying: &mut LivenessDeadline, world: World<'_>, step: Step<'_>) -> Observation {
     if touches_disks(step) {
         let Some(params) = world.params() else { return Observation::NotApplicable };
         let required = usize::from(params.replicas.min(params.workers));
@@ -147,7 +147,7 @@ fn fully_replicated(copying: &mut Deadline, world: World<'_>, step: Step<'_>) ->
 }
 
 /// Checks that every job eventually finishes.
-fn job_finishes(running: &mut Deadline, world: World<'_>, step: Step<'_>) -> Observation {
+fn job_finishes(running: &mut LivenessDeadline, world: World<'_>, step: Step<'_>) -> Observation {
     // A crash can keep the job's result on disk but lose the note that announces it.
     let has_result = || master(world).is_some_and(|master| master.outcome.job == master.jobs_started);
     if is_finished(step) || step.kind == StepKind::Restart && running.deadline_us < u64::MAX && has_result() {

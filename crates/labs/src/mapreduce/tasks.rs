@@ -7,7 +7,8 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort};
 use faultscope_protocol::mapreduce::{
-    Lines, MapReduce, Master, Message, Output, Params, Rule, Task, TaskState, Worker, partition_for,
+    Lines, MapReduce, Master, Message, OutputDestination, Params, Rule, Task, TaskState, Worker,
+    partition_for,
 };
 use faultscope_sim::History;
 
@@ -16,7 +17,7 @@ use super::{Step, World};
 
 /// The latest completed attempt of a task.
 #[derive(Clone)]
-struct Completion {
+struct CompletedAttempt {
     job: u32,
     worker: NodeId,
     output: Lines,
@@ -24,7 +25,7 @@ struct Completion {
 
 /// The latest output of each task.
 #[derive(Clone, Default)]
-pub(super) struct TaskHistory(VecMap<Task, Completion>);
+pub(super) struct TaskHistory(VecMap<Task, CompletedAttempt>);
 
 impl History<MapReduce> for TaskHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
@@ -39,7 +40,7 @@ impl History<MapReduce> for TaskHistory {
             if let Some(output) =
                 as_worker(node).and_then(|worker| output_of(worker, task)).filter(|_| is_current)
             {
-                self.0.insert(task, Completion { job, worker: node.id, output: output.clone() });
+                self.0.insert(task, CompletedAttempt { job, worker: node.id, output: output.clone() });
             }
         }
     }
@@ -54,7 +55,7 @@ fn output_of(worker: &Worker, task: Task) -> Option<&Lines> {
 
 /// The progress of a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Progress {
+pub(super) enum TaskProgress {
     NotStarted,
     Running,
     /// Running on two workers.
@@ -69,7 +70,7 @@ pub(super) enum Progress {
 /// One task of the current job.
 pub(super) struct TaskView<'a> {
     pub(super) task: Task,
-    pub(super) progress: Progress,
+    pub(super) progress: TaskProgress,
     /// The workers that run the task, or the one that completed it.
     pub(super) workers: Vec<NodeId>,
     /// The words that a map task has emitted, or the counts of a reduce task. They may be partial or lost.
@@ -81,7 +82,8 @@ pub(super) struct TaskView<'a> {
 impl TaskView<'_> {
     /// Returns whether a reduce task has the output of a map task.
     pub(super) fn has_fetched(&self, split: u16) -> bool {
-        self.progress == Progress::Done || self.fetched.is_some_and(|fetched| fetched.contains_key(&split))
+        self.progress == TaskProgress::Done
+            || self.fetched.is_some_and(|fetched| fetched.contains_key(&split))
     }
 }
 
@@ -127,14 +129,15 @@ impl<'a> Job<'a> {
         let accepted = scheduled.and_then(|state| state.completed_by);
         let holders = self.workers().filter_map(|(id, worker)| Some((id, output_of(worker, task)?)));
         if let Some((id, output)) = holders.min_by_key(|(id, _)| Some(*id) != accepted) {
-            return view(Progress::Done, vec![id], output);
+            return view(TaskProgress::Done, vec![id], output);
         }
-        if let (Task::Reduce(part), Output::Files, Some(earlier)) = (task, self.params.output, earlier)
+        if let (Task::Reduce(part), OutputDestination::Files, Some(earlier)) =
+            (task, self.params.output, earlier)
             && self.final_file(part).is_some_and(|(_, is_complete)| is_complete)
         {
-            return view(Progress::Done, vec![earlier.worker], &earlier.output);
+            return view(TaskProgress::Done, vec![earlier.worker], &earlier.output);
         }
-        let mut running = view(Progress::Running, Vec::new(), &[]);
+        let mut running = view(TaskProgress::Running, Vec::new(), &[]);
         for (id, worker) in self.workers() {
             let map = worker.map.as_ref().filter(|map| task == Task::Map(map.split));
             let reduce = worker.reduce.as_ref().filter(|reduce| task == Task::Reduce(reduce.part));
@@ -155,12 +158,12 @@ impl<'a> Job<'a> {
         }
         let is_repeated = earlier.is_some() || scheduled.is_some_and(|state| state.attempts > 1);
         running.progress = match (running.workers.len(), earlier, assigned().find(is_down)) {
-            (0, Some(earlier), _) => return view(Progress::Lost, vec![earlier.worker], &earlier.output),
-            (0, None, Some(crashed)) => return view(Progress::Lost, vec![crashed], &[]),
-            (0, None, None) => Progress::NotStarted,
-            (1, ..) if is_repeated => Progress::Rerunning,
-            (1, ..) => Progress::Running,
-            _ => Progress::RunningWithBackup,
+            (0, Some(earlier), _) => return view(TaskProgress::Lost, vec![earlier.worker], &earlier.output),
+            (0, None, Some(crashed)) => return view(TaskProgress::Lost, vec![crashed], &[]),
+            (0, None, None) => TaskProgress::NotStarted,
+            (1, ..) if is_repeated => TaskProgress::Rerunning,
+            (1, ..) => TaskProgress::Running,
+            _ => TaskProgress::RunningWithBackup,
         };
         running
     }

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_framework::lab::cli_tool::ToolError;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::tool::ToolError;
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Rule, Stable};
 use faultscope_sim::{Step, World};
 
@@ -81,7 +81,7 @@ fn run_tool(args: &[&str], file: Result<&str, &str>) -> Result<String, String> {
     let args: Vec<String> = args.iter().map(|word| (*word).to_owned()).collect();
     let mut read = |_: &str| file.map(str::to_owned).map_err(|reason| ToolError::Input(reason.to_owned()));
     let mut out = Vec::new();
-    match (super::tool::TOOL.run)(&args, &mut read, &mut out) {
+    match (super::cli_tool::TOOL.run)(&args, &mut read, &mut out) {
         Ok(()) => Ok(String::from_utf8(out).expect("text")),
         Err(ToolError::Input(reason)) => Err(reason),
         Err(ToolError::Output(error)) => panic!("{error}"),

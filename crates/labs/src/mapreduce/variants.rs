@@ -14,13 +14,13 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, Variant};
 use faultscope_protocol::mapreduce::{
-    Command, Lines, MASTER, MapReduce, Message, Output, Params, Rule, WORKER,
+    Command, Lines, MASTER, MapReduce, Message, OutputDestination, Params, Rule, WORKER,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, command_name, setting, variant};
 use super::tasks::TaskHistory;
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state};
 
 pub(super) struct MapReduceModel;
 
@@ -181,7 +181,7 @@ impl LabModel for MapReduceModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -216,7 +216,7 @@ impl LabModel for MapReduceModel {
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        appearance::job_label(epoch)
+        node_appearance::job_label(epoch)
     }
 }
 
@@ -229,9 +229,9 @@ fn params(settings: &Settings) -> Params {
         replicas: settings.number(setting::REPLICAS) as u16,
         reducers: settings.number(setting::REDUCERS) as u16,
         output: if settings.choice(setting::OUTPUT) == setting::Output::Memory {
-            Output::Memory
+            OutputDestination::Memory
         } else {
-            Output::Files
+            OutputDestination::Files
         },
         max_failures: settings.number(setting::MAX_FAILURES) as u16,
         jobs: settings.number(setting::JOBS) as u32,

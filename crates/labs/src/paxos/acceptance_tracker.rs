@@ -8,15 +8,15 @@ use faultscope_core::NodeId;
 use faultscope_protocol::paxos::{Message, Paxos, Vote};
 use faultscope_sim::StepKind;
 
-use super::votes::{self, Votes};
+use super::vote_tracker::{self, VoteTracker};
 use super::{Step, World};
 
 /// The votes and chosen values of a run, by instance.
 #[derive(Clone, Default, Hash)]
-pub(super) struct AcceptanceTracker(Votes<Vote, u32>);
+pub(super) struct AcceptanceTracker(VoteTracker<Vote, u32>);
 
 /// A value chosen in the current step.
-pub(super) type Choice = votes::Choice<Vote, u32>;
+pub(super) type Choice = vote_tracker::ChosenVote<Vote, u32>;
 
 impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the value that they chose, if any.

@@ -1,7 +1,7 @@
 //! The Paxos diagram: proposers with a tally for each phase, above the acceptors and the learners. Colour shows
 //! the ballot.
 //!
-//! Single-decree Paxos and Multi-Paxos each describe a frame as a [`View`], which this module lays out.
+//! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
 #[cfg(test)]
 mod tests;
@@ -22,7 +22,7 @@ use super::strings;
 
 /// The responses that a proposer has received for one ballot.
 #[derive(Clone)]
-pub(super) struct Progress {
+pub(super) struct BallotResponses {
     /// The instance, or the newest log slot proposed.
     pub(super) instance: u64,
     pub(super) ballot: Ballot,
@@ -30,36 +30,36 @@ pub(super) struct Progress {
     pub(super) accepted: VecSet<NodeId>,
 }
 
-impl Progress {
+impl BallotResponses {
     pub(super) fn new(instance: u64, ballot: Ballot) -> Self {
         Self { instance, ballot, promised: VecSet::new(), accepted: VecSet::new() }
     }
 }
 
 /// A value and a caption that says where it comes from.
-pub(super) struct Value {
+pub(super) struct CaptionedValue {
     pub(super) chip: Chip,
     pub(super) caption: String,
 }
 
 /// The data of an acceptor or learner.
-pub(super) enum Storage<'a> {
+pub(super) enum StoredValues<'a> {
     /// The value in one instance.
-    Value(Option<Value>),
+    Value(Option<CaptionedValue>),
     /// A log, given as its last slot on any node and the entry in each slot.
     Log(u64, Box<dyn Fn(u64) -> Option<Chip> + 'a>),
 }
 
 /// Supplies the protocol-specific data that the diagram draws.
-pub(super) trait View {
+pub(super) trait DiagramSource {
     /// Returns the headline, its caption and its colour.
     fn headline(&self) -> (String, String, Tint);
     /// Returns a proposer's latest ballot and its value.
-    fn proposal(&self, id: NodeId) -> (Option<&Progress>, Option<Value>);
+    fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>);
     /// Returns the highest ballot that an acceptor has promised.
     fn promise(&self, id: NodeId) -> Option<Ballot>;
     /// Returns what an acceptor has accepted or a learner has learned.
-    fn storage(&self, id: NodeId) -> Storage<'_>;
+    fn storage(&self, id: NodeId) -> StoredValues<'_>;
 }
 
 pub(super) fn ballot_tint(ballot: Ballot) -> Tint {
@@ -70,7 +70,7 @@ pub(super) fn ballot_chip(ballot: Ballot) -> Chip {
     Chip::new(ballot.to_string(), ballot_tint(ballot))
 }
 
-pub(super) fn draw(world: &World, view: &dyn View, diagram: &mut Diagram<'_>) {
+pub(super) fn draw(world: &World, view: &dyn DiagramSource, diagram: &mut Diagram<'_>) {
     let with_role = |role: u8| -> Vec<NodeId> {
         world.servers().filter(|node| node.role() == role).map(|node| node.id).collect()
     };
@@ -151,7 +151,13 @@ fn box_style(diagram: &Diagram<'_>, id: NodeId, rect: Rect) -> NodeStyle {
     style
 }
 
-fn draw_proposer(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: Rect, acceptors: usize) {
+fn draw_proposer(
+    diagram: &mut Diagram<'_>,
+    view: &dyn DiagramSource,
+    id: NodeId,
+    rect: Rect,
+    acceptors: usize,
+) {
     let (progress, value) = view.proposal(id);
     let tint = progress.map_or(Tint::Neutral, |progress| ballot_tint(progress.ballot));
     let mut content = diagram.node(id, rect, &NodeStyle { tint, ..box_style(diagram, id, rect) });
@@ -183,7 +189,7 @@ fn draw_proposer(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: R
     }
 }
 
-fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: Rect) {
+fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn DiagramSource, id: NodeId, rect: Rect) {
     let style = NodeStyle { status: String::new(), ..box_style(diagram, id, rect) };
     let mut content = diagram.node(id, rect, &style);
     let storage = view.storage(id);
@@ -196,7 +202,7 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: R
     widgets.first_fitting(row.take_left(label_width), &[promised], font::CAPTION, ColorToken::InkSoft);
     let absent = || Chip::new("–", Tint::Neutral).with_state(ChipState::Absent);
     widgets.chip(row.take_left(110.0), &view.promise(id).map_or_else(absent, ballot_chip));
-    if let Storage::Value(_) = storage {
+    if let StoredValues::Value(_) = storage {
         let label = content.take_left(label_width);
         widgets.first_fitting(label, &[accepted], font::CAPTION, ColorToken::InkSoft);
         content = content.take_left(110.0);
@@ -204,10 +210,10 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn View, id: NodeId, rect: R
     draw_storage(&mut widgets, content, storage);
 }
 
-fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: Storage<'_>) {
+fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: StoredValues<'_>) {
     match storage {
-        Storage::Value(value) => draw_value(widgets, rect, value),
-        Storage::Log(last_slot, entry) => {
+        StoredValues::Value(value) => draw_value(widgets, rect, value),
+        StoredValues::Log(last_slot, entry) => {
             rect = rect.centered(rect.width, 42.0);
             let numbers = rect.take_bottom(if rect.height >= 30.0 { 14.0 } else { 0.0 });
             let widths = (last_slot.saturating_sub(4)..=last_slot).filter_map(&entry);
@@ -228,8 +234,8 @@ fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: Storage<'_>)
 }
 
 /// Draws a value as large as possible, with its caption below it or, in a flat rectangle, beside it.
-fn draw_value(widgets: &mut Widgets<'_>, mut rect: Rect, value: Option<Value>) {
-    let Value { chip, caption } = value.unwrap_or_else(|| Value {
+fn draw_value(widgets: &mut Widgets<'_>, mut rect: Rect, value: Option<CaptionedValue>) {
+    let CaptionedValue { chip, caption } = value.unwrap_or_else(|| CaptionedValue {
         chip: Chip::new("–", Tint::Neutral).with_state(ChipState::Absent),
         caption: String::new(),
     });

@@ -6,11 +6,11 @@
 //! messages.
 
 mod acceptance_tracker;
-mod appearance;
 mod controls;
 mod diagram;
-mod history;
+mod diagram_history;
 mod multi;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;
@@ -18,7 +18,7 @@ mod strings;
 mod tests;
 mod variants;
 mod view;
-mod votes;
+mod vote_tracker;
 
 use faultscope_framework::lab::Lab;
 use faultscope_protocol::paxos::Paxos;

@@ -3,7 +3,9 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::paxos::{Acceptor, Ballot, ByInstance, Command, Message, Note, Paxos, Reply, Slot};
+use faultscope_protocol::paxos::{
+    Acceptor, Ballot, ByInstance, Command, InstanceState, Message, Note, Paxos, Reply,
+};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::acceptance_tracker::{AcceptanceTracker, delivered_message, learned_vote, step_machine};
@@ -12,7 +14,7 @@ use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let progress = Progress { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
+    let progress = UnfinishedAttempts { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
     vec![
         Property::new(
             "agreement",
@@ -32,7 +34,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new(
             "promise-kept",
             PropertyKind::Always,
-            TypedMonitor::boxed(Promises::default(), promise_kept),
+            TypedMonitor::boxed(HighestPromises::default(), promise_kept),
         ),
         Property::eventually_on_request("value-learned", TypedMonitor::boxed(progress, value_learned)),
         Property::new("duel", PropertyKind::Sometimes, TypedMonitor::boxed(Preemptions::default(), duel)),
@@ -113,13 +115,13 @@ fn learned_in(world: World<'_>, step: Step<'_>) -> Option<(NodeId, u64, u32)> {
 
 /// The highest promises that each acceptor has sent, and its slots as last observed.
 #[derive(Clone, Default, Hash)]
-struct Promises {
+struct HighestPromises {
     promised: PersistentMap<(NodeId, u64), Ballot>,
-    last_slots: PersistentMap<NodeId, ByInstance<Slot>>,
+    last_slots: PersistentMap<NodeId, ByInstance<InstanceState>>,
 }
 
 /// Checks that no acceptor accepts a ballot below its promise.
-fn promise_kept(state: &mut Promises, world: World<'_>, step: Step<'_>) -> Observation {
+fn promise_kept(state: &mut HighestPromises, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, Paxos::Acceptor(acceptor))) = step_machine(world, step) else {
         return Observation::NotApplicable;
     };
@@ -140,14 +142,15 @@ fn promise_kept(state: &mut Promises, world: World<'_>, step: Step<'_>) -> Obser
 }
 
 fn check_new_acceptance(
-    state: &Promises,
+    state: &HighestPromises,
     id: NodeId,
     acceptor: &Acceptor,
     instance: u64,
     ballot: Ballot,
 ) -> Observation {
-    let has_accepted =
-        |slot: Option<&Slot>| slot.and_then(|slot| slot.accepted).is_some_and(|vote| vote.ballot == ballot);
+    let has_accepted = |slot: Option<&InstanceState>| {
+        slot.and_then(|slot| slot.accepted).is_some_and(|vote| vote.ballot == ballot)
+    };
     let before = state.last_slots.get(&id).and_then(|slots| slots.get(&instance));
     if has_accepted(before) || !has_accepted(acceptor.slots.get(&instance)) {
         return Observation::NotApplicable;
@@ -165,14 +168,14 @@ fn check_new_acceptance(
 
 /// The start time of each unfinished attempt, by proposer and instance.
 #[derive(Clone, Hash)]
-struct Progress {
+struct UnfinishedAttempts {
     timeout_us: u64,
     start_times: Vec<(NodeId, u64, u64)>,
 }
 
 /// Checks that every proposer eventually learns the chosen value. Triggers while a live proposer's attempt is
 /// overdue.
-fn value_learned(state: &mut Progress, world: World<'_>, step: Step<'_>) -> Observation {
+fn value_learned(state: &mut UnfinishedAttempts, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
     let machine = world.node(id).filter(|node| node.status != Status::Down);
     let machine = machine.and_then(Node::machine);

@@ -5,8 +5,8 @@
 
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::paxos::{
-    Acceptor, Ballot, ByInstance, Client, LEARNER, Learner, PROPOSER, Paxos, Proposer, Rule, Slot, Stable,
-    Vote,
+    Acceptor, Ballot, ByInstance, Client, InstanceState, LEARNER, Learner, PROPOSER, Paxos, Proposer, Rule,
+    Stable, Vote,
 };
 use serde_json::{Map, Value, json};
 
@@ -35,7 +35,7 @@ fn role_name(node: Node<'_>) -> &'static str {
 }
 
 /// Returns an acceptor's durable slots, or its in-memory slots in the variant that persists nothing.
-pub(super) fn durable_slots(node: Node<'_>) -> Option<&ByInstance<Slot>> {
+pub(super) fn durable_slots(node: Node<'_>) -> Option<&ByInstance<InstanceState>> {
     match node.machine() {
         Some(Paxos::Acceptor(acceptor)) if !is_writing(node) || is_volatile(node) => Some(&acceptor.slots),
         Some(Paxos::Acceptor(_)) | None => node.durable().map(|stable| &stable.slots),
@@ -85,7 +85,7 @@ fn acceptor_state(node: Node<'_>, acceptor: &Acceptor) -> Value {
 }
 
 /// Returns all slots, with the latest instance's fields repeated at the top level.
-fn slots_json(slots: &ByInstance<Slot>) -> Value {
+fn slots_json(slots: &ByInstance<InstanceState>) -> Value {
     let newest = slots.iter().next_back();
     let accepted = newest.and_then(|(_, slot)| slot.accepted);
     let all: Map<String, Value> =

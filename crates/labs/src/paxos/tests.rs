@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{self, Ballot, Message, Reply, Stable, Vote, multi};
 use faultscope_sim::{MonitorStatus, Node, Observation, Run, Step, StepKind};

@@ -19,10 +19,10 @@ use faultscope_protocol::paxos::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::history::PaxosHistory;
+use super::diagram_history::PaxosHistory;
 use super::multi::MULTI_PAXOS;
 use super::strings::{self, argument, command, setting, variant};
-use super::{Node, World, appearance, controls, properties, state, view};
+use super::{Node, World, controls, node_appearance, properties, state, view};
 
 /// The model of single-decree Paxos.
 struct PaxosModel;
@@ -205,11 +205,11 @@ impl LabModel for PaxosModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::role_name(&node, lang)
+        node_appearance::role_name(&node, lang)
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
@@ -231,7 +231,7 @@ impl LabModel for PaxosModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::timeline_epoch(world)
+        node_appearance::timeline_epoch(world)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

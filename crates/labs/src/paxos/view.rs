@@ -3,11 +3,13 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::paxos::{Ballot, Message, Paxos, Slot, Vote};
+use faultscope_protocol::paxos::{Ballot, InstanceState, Message, Paxos, Vote};
 
 use super::acceptance_tracker::learned_vote;
-use super::diagram::{self, Progress, Storage, Value, View, ballot_chip, ballot_tint};
-use super::history::PaxosHistory;
+use super::diagram::{
+    self, BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint,
+};
+use super::diagram_history::PaxosHistory;
 use super::state::durable_slots;
 use super::{Node, World, strings};
 
@@ -29,7 +31,7 @@ fn vote_chip(vote: Vote) -> Chip {
 }
 
 impl InstanceView<'_> {
-    fn slot(&self, id: NodeId) -> Option<&Slot> {
+    fn slot(&self, id: NodeId) -> Option<&InstanceState> {
         durable_slots(self.world.node(id)?)?.get(&self.history.instance())
     }
 
@@ -38,7 +40,7 @@ impl InstanceView<'_> {
     }
 
     /// Returns what a proposer or learner has learned, in red if another value or none was chosen first.
-    fn learned(&self, id: NodeId) -> Option<Value> {
+    fn learned(&self, id: NodeId) -> Option<CaptionedValue> {
         let (node, instance) = (self.world.node(id)?, self.history.instance());
         let vote = match node.machine() {
             Some(machine) => learned_vote(machine, instance)?,
@@ -46,8 +48,13 @@ impl InstanceView<'_> {
         };
         let first = self.history.chosen().first();
         Some(match self.is_violated && first.is_none_or(|first| first.value != vote.value) {
-            true => Value { chip: wrong_chip(vote.value), caption: strings::WRONG.get(self.lang).to_owned() },
-            false => Value { chip: vote_chip(vote), caption: strings::LEARNED.get(self.lang).to_owned() },
+            true => CaptionedValue {
+                chip: wrong_chip(vote.value),
+                caption: strings::WRONG.get(self.lang).to_owned(),
+            },
+            false => {
+                CaptionedValue { chip: vote_chip(vote), caption: strings::LEARNED.get(self.lang).to_owned() }
+            }
         })
     }
 }
@@ -56,7 +63,7 @@ fn wrong_chip(value: u32) -> Chip {
     Chip::new(value.to_string(), Tint::Danger).with_state(ChipState::Lost)
 }
 
-impl View for InstanceView<'_> {
+impl DiagramSource for InstanceView<'_> {
     fn headline(&self) -> (String, String, Tint) {
         let instance =
             strings::INSTANCE.fill(self.lang, &[("instance", &self.history.instance().to_string())]);
@@ -73,7 +80,7 @@ impl View for InstanceView<'_> {
         }
     }
 
-    fn proposal(&self, id: NodeId) -> (Option<&Progress>, Option<Value>) {
+    fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>) {
         let attempt = self.history.attempts.get(&id);
         let attempt = attempt.filter(|attempt| attempt.progress.instance == self.history.instance());
         let proposed = attempt.map(|attempt| {
@@ -81,7 +88,7 @@ impl View for InstanceView<'_> {
             let text = if value == attempt.own { strings::OWN_VALUE } else { strings::ADOPTED };
             let chip =
                 vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(!self.is_chosen(value));
-            Value { chip, caption: text.fill(self.lang, &[("own", &attempt.own.to_string())]) }
+            CaptionedValue { chip, caption: text.fill(self.lang, &[("own", &attempt.own.to_string())]) }
         });
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
     }
@@ -90,15 +97,15 @@ impl View for InstanceView<'_> {
         self.slot(id).map(|slot| slot.promised)
     }
 
-    fn storage(&self, id: NodeId) -> Storage<'_> {
-        let accepted = self.slot(id).and_then(|slot| slot.accepted).map(|vote| Value {
+    fn storage(&self, id: NodeId) -> StoredValues<'_> {
+        let accepted = self.slot(id).and_then(|slot| slot.accepted).map(|vote| CaptionedValue {
             chip: match self.history.chosen() {
                 [_, second] if self.is_violated && second.value == vote.value => wrong_chip(vote.value),
                 _ => vote_chip(vote).pending_if(!self.is_chosen(vote.value)),
             },
             caption: strings::IN_BALLOT.fill(self.lang, &[("ballot", &vote.ballot.to_string())]),
         });
-        Storage::Value(accepted.or_else(|| self.learned(id)))
+        StoredValues::Value(accepted.or_else(|| self.learned(id)))
     }
 }
 

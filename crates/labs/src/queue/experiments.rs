@@ -3,9 +3,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings};
@@ -116,20 +116,21 @@ fn redelivery_settings() -> Vec<Setting> {
     vec![setting::PREFETCH.number(4..=20, 10)]
 }
 
-fn redelivery_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn redelivery_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let prefetch = settings.number(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
         10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, words::RABBITMQ)],
         _ => vec![ReportedStatistic::new(Statistic::Mean)],
     };
-    let series =
-        |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| Series {
+    let series = |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| {
+        TrialSeries {
             name: name.to_owned(),
-            measure: Measure::Count,
+            measure: SampleUnit::Count,
             statistics: statistic(value),
             trial: Box::new(move |seed| count_events(prefetch, product, crashes, count, seed)),
-        };
+        }
+    };
     Ok(vec![
         series("RabbitMQ, worker dies: taken back", 10.0, &RABBITMQ, true, requeued),
         series("RabbitMQ, worker dies: redelivered", 10.0, &RABBITMQ, true, redelivered),
@@ -145,7 +146,7 @@ fn count_events(
     crashes: bool,
     count: fn(Step<'_>) -> u64,
     seed: u64,
-) -> Sample {
+) -> TrialSample {
     let worker = NodeId::server(2);
     let mut actions = vec![at(WORK_US, publish(if crashes { prefetch * 2 } else { prefetch }))];
     if crashes {
@@ -154,11 +155,11 @@ fn count_events(
     }
     let prefetch = prefetch.to_string();
     let Some(mut run) = run_with(product, &[(jobs_setting::PREFETCH.key, &prefetch)], seed, actions) else {
-        return Sample::Discarded;
+        return TrialSample::Discarded;
     };
     let mut sum = 0;
     run.play_with_observer(SPAN_US / 2 + WORK_US, u64::MAX, |_, step| sum += count(step.into()));
-    Sample::Value(sum as f64)
+    TrialSample::Value(sum as f64)
 }
 
 fn requeued(step: Step<'_>) -> u64 {
@@ -183,11 +184,11 @@ fn dropped(step: Step<'_>) -> u64 {
 pub(super) static RESTARTS: Experiment =
     experiment::BROKER_RESTART.build(10, || vec![setting::SECONDS.number(1..=60, 60)], restart_series);
 
-fn restart_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds = settings.number(setting::SECONDS);
-    let series = |name: &str, statistic, trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| Series {
+    let series = |name: &str, statistic, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Fraction,
+        measure: SampleUnit::Fraction,
         statistics: vec![statistic],
         trial,
     };
@@ -219,7 +220,7 @@ fn restart_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 
 /// Returns the fraction of supposedly stored messages that are on disk when the broker crashes `idle_us`
 /// after a steady load.
-fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed: u64) -> Sample {
+fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed: u64) -> TrialSample {
     let killed_us =
         seconds * 1_000_000 + idle_us - KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..100_000));
     let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
@@ -227,7 +228,7 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
     let commands = (seconds * 100).to_string();
     let Some(mut run) = run_with(product, &[(jobs_setting::PUBLISHES.key, &commands)], seed, vec![crash])
     else {
-        return Sample::Discarded;
+        return TrialSample::Discarded;
     };
     let (mut published, mut confirmed) = (VecSet::new(), VecSet::new());
     run.play_with_observer(killed_us, u64::MAX, |_, step| {
@@ -244,12 +245,16 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
         Some(Stable::Broker(items, _)) => items.values().filter(|item| stored.contains(&item.stamp)).count(),
         _ => 0,
     };
-    if stored.is_empty() { Sample::Discarded } else { Sample::Value(surviving as f64 / stored.len() as f64) }
+    if stored.is_empty() {
+        TrialSample::Discarded
+    } else {
+        TrialSample::Value(surviving as f64 / stored.len() as f64)
+    }
 }
 
 /// Returns the fraction of messages recognised as duplicates after a restart, when lost confirms cause all to
 /// be republished.
-fn surviving_ids(workers: &str, seed: u64) -> Sample {
+fn surviving_ids(workers: &str, seed: u64) -> TrialSample {
     const COUNT: u64 = 10;
     const RESTART_US: u64 = 90_000;
     let actions = vec![
@@ -263,12 +268,12 @@ fn surviving_ids(workers: &str, seed: u64) -> Sample {
         (lab_setting::WORK_US.key, "1000"),
         (jobs_setting::PREFETCH.key, "10"),
     ];
-    let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return Sample::Discarded };
+    let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return TrialSample::Discarded };
     let mut duplicates = 0;
     run.play_with_observer(2 * RESTART_US, u64::MAX, |_, step| {
         duplicates += Step::from(step).notes().filter(|note| matches!(note, Note::Duplicate { .. })).count();
     });
-    Sample::Value(duplicates as f64 / COUNT as f64)
+    TrialSample::Value(duplicates as f64 / COUNT as f64)
 }
 
 // Reordering after a rejected record
@@ -276,11 +281,13 @@ fn surviving_ids(workers: &str, seed: u64) -> Sample {
 /// The probability that one transient error reorders a partition.
 pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec::new, |_| {
     let series =
-        |name: &str, product: &'static ProductPreset, set: &'static [(&str, &str)], value, source| Series {
-            name: name.to_owned(),
-            measure: Measure::Fraction,
-            statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
-            trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
+        |name: &str, product: &'static ProductPreset, set: &'static [(&str, &str)], value, source| {
+            TrialSeries {
+                name: name.to_owned(),
+                measure: SampleUnit::Fraction,
+                statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
+                trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
+            }
         };
     Ok(vec![
         series(
@@ -297,17 +304,17 @@ pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec:
 });
 
 /// Samples whether the log is out of order after the leader rejects one record once.
-fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: u64) -> Sample {
+fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: u64) -> TrialSample {
     // Records are sent in pairs. Reject the first of a pair so that the second can overtake it.
     let rejected = (2 * KeyedRandom::new(seed, "refused", 0, 0).below(10) + 1).to_string();
     let set: Vec<_> = set.iter().copied().chain([(lab_setting::REFUSED.key, &*rejected)]).collect();
-    let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return Sample::Discarded };
+    let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return TrialSample::Discarded };
     run.play_until(1_000_000, u64::MAX);
     let Some(replica) = state::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {
-        return Sample::Discarded;
+        return TrialSample::Discarded;
     };
     let values: Vec<u32> = replica.log.iter_from(0).map(|(_, record)| record.value).collect();
-    Sample::Value(f64::from(u8::from(!values.is_sorted())))
+    TrialSample::Value(f64::from(u8::from(!values.is_sorted())))
 }
 
 #[cfg(test)]

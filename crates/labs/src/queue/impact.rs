@@ -1,18 +1,18 @@
 //! Counts how far the consumer group got in a run, and how much of its work it repeated.
 
 use faultscope_core::collections::PersistentSet;
-use faultscope_framework::lab::impact::{Figure, ImpactMeter};
+use faultscope_framework::lab::impact::{ImpactCount, ImpactMeter};
 use faultscope_protocol::queue::{Note, Params, TopicPartition};
 
 use super::{Step, World, state, strings};
 
 #[derive(Default)]
-pub(super) struct Meter {
+pub(super) struct QueueImpactMeter {
     processed: PersistentSet<(TopicPartition, u64)>,
     repeated: PersistentSet<(TopicPartition, u64)>,
 }
 
-impl ImpactMeter for Meter {
+impl ImpactMeter for QueueImpactMeter {
     fn observe(&mut self, _: &faultscope_sim::World, step: &faultscope_sim::Step) {
         for note in Step::from(step).notes() {
             if let Note::Processed { partition, offset, .. } = *note
@@ -23,10 +23,10 @@ impl ImpactMeter for Meter {
         }
     }
 
-    fn figures(&self, world: &faultscope_sim::World) -> Vec<Figure> {
+    fn figures(&self, world: &faultscope_sim::World) -> Vec<ImpactCount> {
         let world = World::from(world);
         let (processed, repeated) = (self.processed.len() as u64, self.repeated.len() as u64);
-        let mut figures = vec![Figure {
+        let mut figures = vec![ImpactCount {
             id: "records_reprocessed",
             label: strings::RECORDS_REPROCESSED,
             count: repeated,
@@ -47,7 +47,7 @@ impl ImpactMeter for Meter {
             let count = records.iter().filter(|is_processed| **is_processed).count() as u64;
             figures.insert(
                 0,
-                Figure {
+                ImpactCount {
                     id: "records_processed",
                     label: strings::RECORDS_PROCESSED,
                     count,

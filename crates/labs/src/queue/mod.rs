@@ -4,12 +4,12 @@
 //! seen in real deployments. The variants in `jobs` are work queues, which deliver each message to one
 //! worker. `record_tracker` tracks acknowledged and committed records from outside the nodes.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
 mod impact;
 mod jobs;
+mod node_appearance;
 mod properties;
 mod record_tracker;
 mod state;

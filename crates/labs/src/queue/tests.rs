@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::assumptions::AssumptionViolation;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::run::session::Session;
@@ -39,7 +39,7 @@ fn bounded_trial(variant: &str, overrides: &[(&'static str, SettingValue)], seed
     let mut settings = Settings::defaults(&variant.settings());
     settings.set(setting::SENDS.key, SettingValue::Number(100));
     overrides.iter().for_each(|&(key, value)| settings.set(key, value));
-    Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: UNTIL_US }
+    Trial { lab: &LAB, variant, settings, seed, faults: FaultPlan::Random(seed), until_us: UNTIL_US }
 }
 
 /// Returns the values in the leader's final log of the only partition, excluding aborted transactions.

@@ -23,9 +23,9 @@ use faultscope_protocol::queue::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::history::QueueHistory;
+use super::diagram_history::QueueHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, jobs, properties, state};
+use super::{Node, World, diagram, jobs, node_appearance, properties, state};
 
 struct QueueModel {
     setting_constraints: &'static [SettingConstraint],
@@ -431,7 +431,7 @@ impl LabModel for QueueModel {
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        Some(Box::new(super::impact::Meter::default()))
+        Some(Box::new(super::impact::QueueImpactMeter::default()))
     }
 
     fn command_constraints(&self) -> &'static [CommandConstraint] {
@@ -493,7 +493,7 @@ impl LabModel for QueueModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     /// Returns the highest leader epoch.

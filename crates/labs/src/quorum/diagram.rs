@@ -14,7 +14,7 @@ use faultscope_protocol::quorum::{
 };
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
-use super::history::{QuorumHistory, QuorumSet};
+use super::diagram_history::{QuorumHistory, QuorumSet};
 use super::state::{epoch_label, format_items, newest_epoch, storage, value_chip, version_epoch};
 use super::{Node, World, strings};
 

@@ -1,14 +1,14 @@
 //! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
 use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting, Settings, engine};
 use faultscope_protocol::quorum::Reply;
-use faultscope_sim::{Action, Latency, LatencyDistribution, Links, Run};
+use faultscope_sim::{Action, Latency, LatencyDistribution, LinkSelector, Run};
 
 use super::Step;
 use super::strings::setting as lab_setting;
@@ -43,7 +43,7 @@ fn settings() -> Vec<Setting> {
     ]
 }
 
-fn staleness_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn staleness_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let [replicas, read_quorum, write_quorum, writes_us, others_us] = [
         setting::REPLICAS,
         setting::READ_QUORUM,
@@ -64,9 +64,9 @@ fn staleness_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         let reference =
             reference.map(|published| ReferenceValue { value: 1.0 - published.2, source: words::PAPER });
         let scenario = WriteThenRead { replicas, read_quorum, write_quorum, mean_us, others_us };
-        Series {
+        TrialSeries {
             name: format!("W̄ = {} ms, t = {} ms", to_ms(mean_us), to_ms(after_us)),
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference }],
             trial: Box::new(move |seed| scenario.is_stale(seed, after_us)),
         }
@@ -91,16 +91,16 @@ struct WriteThenRead {
 
 impl WriteThenRead {
     /// Returns 1 if the read misses the write, and 0 otherwise.
-    fn is_stale(self, seed: u64, after_us: u64) -> Sample {
+    fn is_stale(self, seed: u64, after_us: u64) -> TrialSample {
         let (c1, c2) = (NodeId::client(1), NodeId::client(2));
         let mut run = self.start_write(seed, c1);
         if await_reply(&mut run, c1).is_none() {
-            return Sample::Discarded;
+            return TrialSample::Discarded;
         }
         run.apply_action(run.head().world.now_us() + after_us, command_action(c2, "read.1"));
         match await_reply(&mut run, c2) {
-            Some(Reply::Value { records, .. }) => Sample::Value(f64::from(u8::from(records.is_empty()))),
-            _ => Sample::Discarded,
+            Some(Reply::Value { records, .. }) => TrialSample::Value(f64::from(u8::from(records.is_empty()))),
+            _ => TrialSample::Discarded,
         }
     }
 
@@ -121,7 +121,7 @@ impl WriteThenRead {
             (engine::DISK_US.key, "0-0".to_owned()),
         ];
         let slow = |server: u64| {
-            let links = Links::One { from: writer, to: NodeId::server(server as u16) };
+            let links = LinkSelector::One { from: writer, to: NodeId::server(server as u16) };
             let latency =
                 Latency { distribution: LatencyDistribution::Exponential, range_us: 0..self.mean_us };
             Action::Latency { links, latency }
@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn staleness_matches_the_paper() {
         const TRIALS: u64 = 400;
-        let stale = |series: &Series| {
+        let stale = |series: &TrialSeries| {
             let samples: Vec<f64> =
                 (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
             assert_eq!(samples.len() as u64, TRIALS, "{}", series.name);

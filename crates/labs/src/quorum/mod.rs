@@ -2,10 +2,10 @@
 //!
 //! All variants run [`faultscope_protocol::quorum`] with different settings or disabled rules.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

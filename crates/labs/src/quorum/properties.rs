@@ -14,7 +14,7 @@ use super::{Step, World};
 
 /// The consistency guarantee that a variant is checked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Guarantee {
+pub(super) enum ConsistencyGuarantee {
     /// Reads see every write that completed before they began.
     Fresh,
     /// Reads also see whatever an earlier read returned.
@@ -24,8 +24,8 @@ pub(super) enum Guarantee {
 }
 
 /// Returns the properties that express a guarantee.
-pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Property> {
-    let divergence = Divergence {
+pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings) -> Vec<Property> {
+    let divergence = DivergentKeys {
         timeout_us: convergence_timeout_us(settings),
         since_us: VecMap::new(),
         agreed: VecMap::new(),
@@ -35,7 +35,7 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
         Property::eventually_on_request("converges", TypedMonitor::boxed(divergence, converges)),
         Property::new("siblings-read", PropertyKind::Sometimes, TypedMonitor::boxed((), siblings_read)),
     ];
-    if guarantee != Guarantee::NoLostUpdates {
+    if guarantee != ConsistencyGuarantee::NoLostUpdates {
         all.insert(
             0,
             Property::new(
@@ -50,10 +50,11 @@ pub(super) fn for_guarantee(guarantee: Guarantee, settings: &Settings) -> Vec<Pr
             TypedMonitor::boxed(ReadHistory::default(), read_inversion),
         ));
     }
-    if guarantee == Guarantee::Linearizable {
+    if guarantee == ConsistencyGuarantee::Linearizable {
         all.insert(0, linearizability::property(REGISTER_ADAPTER));
     }
-    if guarantee == Guarantee::NoLostUpdates || settings.choice(setting::VERSIONS) == setting::Versions::Clock
+    if guarantee == ConsistencyGuarantee::NoLostUpdates
+        || settings.choice(setting::VERSIONS) == setting::Versions::Clock
     {
         all.insert(
             0,
@@ -200,7 +201,7 @@ fn no_update_lost(monitor: &mut LiveItems, world: World<'_>, step: Step<'_>) -> 
 
 /// The time since which each key has had divergent replicas or undelivered hints.
 #[derive(Clone, Hash)]
-struct Divergence {
+struct DivergentKeys {
     timeout_us: u64,
     since_us: VecMap<u8, u64>,
     /// A digest of the latest value on which each key's replicas agreed while a hint was outstanding.
@@ -211,7 +212,7 @@ struct Divergence {
 
 /// Checks that each key's replicas eventually agree. Triggers while they have diverged for too long, or
 /// diverge in an idle system.
-fn converges(monitor: &mut Divergence, world: World<'_>, step: Step<'_>) -> Observation {
+fn converges(monitor: &mut DivergentKeys, world: World<'_>, step: Step<'_>) -> Observation {
     let mut has_converged = false;
     if step.node.is_some_and(|node| !node.is_client()) {
         let held_by = |id: NodeId| world.node(id).and_then(storage);

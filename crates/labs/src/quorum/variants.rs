@@ -16,13 +16,13 @@ use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingCo
 use faultscope_protocol::quorum::{Command, MAX_KEYS, Message, Params, Quorum, Rule, Versioning};
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::QuorumHistory;
-use super::properties::Guarantee;
+use super::diagram_history::QuorumHistory;
+use super::properties::ConsistencyGuarantee;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state};
 
 pub(super) struct QuorumModel {
-    guarantee: Guarantee,
+    guarantee: ConsistencyGuarantee,
     commands: &'static [CommandSchema],
 }
 
@@ -88,7 +88,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
         preset: &[],
-        model: QuorumModel { guarantee: Guarantee::Linearizable, ..STRICT.model },
+        model: QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model },
     },
     &VariantRow {
         info: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
@@ -107,7 +107,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
             (setting::VERSIONS.key, setting::Versions::Vector.id()),
             (DISABLED_RULES_KEY, "own-replicas+write-back"),
         ],
-        model: QuorumModel { guarantee: Guarantee::NoLostUpdates, commands: CART_COMMANDS },
+        model: QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS },
     },
 ];
 
@@ -115,7 +115,7 @@ pub(super) static ALL: &[&dyn Variant] = &[
 pub(super) const STRICT: VariantRow<QuorumModel> = VariantRow {
     info: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
     preset: &[(DISABLED_RULES_KEY, "write-back")],
-    model: QuorumModel { guarantee: Guarantee::Fresh, commands: REGISTER_COMMANDS },
+    model: QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS },
 };
 
 /// The largest value that a command accepts.
@@ -219,8 +219,10 @@ impl LabModel for QuorumModel {
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.guarantee {
-            Guarantee::NoLostUpdates => &[SUFFICIENT_TIMEOUT, VECTOR_VERSIONS],
-            Guarantee::Fresh | Guarantee::Linearizable => &[SUFFICIENT_TIMEOUT, OVERLAP, COUNTER_VERSIONS],
+            ConsistencyGuarantee::NoLostUpdates => &[SUFFICIENT_TIMEOUT, VECTOR_VERSIONS],
+            ConsistencyGuarantee::Fresh | ConsistencyGuarantee::Linearizable => {
+                &[SUFFICIENT_TIMEOUT, OVERLAP, COUNTER_VERSIONS]
+            }
         }
     }
 
@@ -229,11 +231,11 @@ impl LabModel for QuorumModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node, lang)
+        node_appearance::node_name(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>) {
@@ -270,7 +272,7 @@ impl LabModel for QuorumModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::timeline_epoch(world)
+        node_appearance::timeline_epoch(world)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

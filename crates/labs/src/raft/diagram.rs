@@ -12,13 +12,13 @@ use faultscope_framework::lab::appearance::all_pairs;
 use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
 use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, Vote, VoteState, font};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::raft::{Command, Members, Raft, Reply, Role, Server, Value, key_name};
+use faultscope_protocol::raft::{Command, MemberSet, Raft, Reply, Role, Server, Value, key_name};
 use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
-use self::log::Logs;
+use self::log::LogLayout;
 pub(super) use self::messages::message_style;
-use super::appearance::{self, format_op_short};
-use super::history::{RaftHistory, Request};
+use super::diagram_history::{LatestCommand, RaftHistory};
+use super::node_appearance::{self, format_op_short};
 use super::{Node, World, strings};
 
 const MAX_DISC_DIAMETER: f64 = 92.0;
@@ -27,7 +27,7 @@ const NOTE_HEIGHT: f64 = 15.0;
 const CLIENT_SIZE: (f64, f64) = (104.0, 74.0);
 
 pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
-    let view = View { world, history, logs: Logs::new(world, history, diagram) };
+    let view = FrameInputs { world, history, logs: LogLayout::new(world, history, diagram) };
     let area = diagram.area();
     let labels = CircleLabels::Beside((area.width * 0.25).clamp(142.0, 260.0));
     let (slots, clients) = place(world, area, labels);
@@ -42,7 +42,7 @@ pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagra
     } else {
         view.draw_with_table(diagram);
     }
-    let members = appearance::members(world);
+    let members = node_appearance::members(world);
     let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(*id));
     for (one, other) in all_pairs(world.servers().map(|node| node.id).filter(is_voter)) {
         diagram.link(one, other);
@@ -83,13 +83,13 @@ fn place(world: World<'_>, mut area: Rect, labels: CircleLabels) -> (Vec<CircleS
 }
 
 /// The inputs to one frame.
-struct View<'a> {
+struct FrameInputs<'a> {
     world: World<'a>,
     history: &'a RaftHistory,
-    logs: Logs<'a>,
+    logs: LogLayout<'a>,
 }
 
-impl View<'_> {
+impl FrameInputs<'_> {
     /// Draws a server with its role, votes and log beside it. The log is the last to be dropped.
     fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
         let style = self.server_style(diagram, node);
@@ -212,7 +212,7 @@ impl View<'_> {
             let state = if is_double { VoteState::No } else { VoteState::Yes };
             Vote { label: voter.to_string(), state, tint: Tint::Epoch(server.current_term) }
         };
-        let mut configs: Vec<Members> = vec![server.config.outgoing, server.config.members];
+        let mut configs: Vec<MemberSet> = vec![server.config.outgoing, server.config.members];
         configs.retain(|members| !members.is_empty());
         let (label, is_hidden) = (diagram.localize(strings::MAJORITY), diagram.options.is_question_open);
         let mut widgets = diagram.widgets(id);
@@ -247,7 +247,7 @@ impl View<'_> {
         }
         // A server's own writes are already visible in its log.
         let is_shown =
-            |request: &&Request| node.id.is_client() || matches!(request.command, Command::Read { .. });
+            |request: &&LatestCommand| node.id.is_client() || matches!(request.command, Command::Read { .. });
         let request = request.filter(is_shown).map(|request| format_request(request, lang));
         let lease = leader(node).filter(|server| server.reads.lease_until_us > 0).map(|server| {
             let now_us = node.clock.wall_us(diagram.now_us());
@@ -322,7 +322,7 @@ fn leader(node: Node<'_>) -> Option<&Server> {
 }
 
 /// Returns whether `request` is the read that violated linearizability.
-fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &Request) -> bool {
+fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> bool {
     diagram.violation("linearizable").is_some_and(|(at_us, evidence)| {
         let is_node = evidence.iter().any(|(key, value)| *key == "node" && *value == id.to_string());
         is_node && request.replied_us == Some(at_us) && matches!(request.command, Command::Read { .. })
@@ -330,7 +330,7 @@ fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &Request) -> bool {
 }
 
 /// Formats a command, or its result once it has completed.
-fn format_request(request: &Request, lang: Lang) -> String {
+fn format_request(request: &LatestCommand, lang: Lang) -> String {
     match (request.command, request.reply) {
         (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
             let value = value.map_or_else(|| "–".to_owned(), |value| value.to_string());

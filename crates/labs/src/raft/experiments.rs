@@ -1,9 +1,9 @@
 //! Reproductions of the Raft authors' measurements of leaderless time and split votes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings, engine};
@@ -70,7 +70,7 @@ fn latency_setting(default: (u64, u64)) -> Setting {
     setting::LATENCY_US.range(default).within(0..=10_000_000)
 }
 
-fn downtime_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn downtime_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |(low_us, high_us): (u64, u64), published: &[(Statistic, f64)]| {
         let heartbeat_us = (low_us / 2).max(1_000);
         let cluster = Cluster::new(
@@ -93,9 +93,9 @@ fn downtime_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         let published = published
             .iter()
             .map(|&(statistic, value)| ReportedStatistic::with_reference(statistic, value, PAPER));
-        Series {
+        TrialSeries {
             name: format!("{}–{} ms", low_us / 1_000, high_us / 1_000),
-            measure: Measure::Time,
+            measure: SampleUnit::Time,
             statistics: with_default_statistics(
                 published.collect(),
                 &[Statistic::MEDIAN, Statistic::Mean, Statistic::Max],
@@ -145,7 +145,7 @@ fn timeouts_setting(default: (u64, u64)) -> Setting {
     setting::TIMEOUTS_US.range(default).within(2_000..=10_000_000)
 }
 
-fn wan_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let servers = settings.number(setting::SERVERS);
     let series = |down: u64| {
         let cluster = Cluster::new(settings, settings.range(setting::ELECTION_TIMEOUT_US), Vec::new());
@@ -155,9 +155,9 @@ fn wan_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             && settings.range(setting::LATENCY_US) == (30_000, 40_000)
             && settings.range(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
         let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
-        Series {
+        TrialSeries {
             name: format!("{down} / {servers} down"),
-            measure: Measure::Time,
+            measure: SampleUnit::Time,
             statistics: with_default_statistics(
                 if is_published { vec![published] } else { Vec::new() },
                 &[Statistic::Mean, Statistic::MEDIAN, Statistic::Quantile(999)],
@@ -185,7 +185,7 @@ pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
 /// The number of evenly spaced latencies to measure.
 const LATENCY_STEPS: u64 = 6;
 
-fn split_vote_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn split_vote_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (servers, down) = (settings.number(setting::SERVERS), settings.number(setting::DOWN));
     if down > (servers - 1) / 2 {
         return Err(strings::NO_MAJORITY);
@@ -204,14 +204,14 @@ fn split_vote_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> 
             value: split_vote_probability(servers, servers - down, fraction),
             source: strings::FORMULA,
         };
-        Series {
+        TrialSeries {
             name: format!("{:.1} ms", latency_us as f64 / 1_000.0),
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
             trial: Box::new(move |seed| cluster.sample_split_vote(seed, down)),
         }
     };
-    let mut all_series: Vec<Series> = (0..LATENCY_STEPS).map(series).collect();
+    let mut all_series: Vec<TrialSeries> = (0..LATENCY_STEPS).map(series).collect();
     all_series.dedup_by(|first, other| first.name == other.name);
     Ok(all_series)
 }
@@ -268,7 +268,7 @@ impl Cluster {
 
     /// Measures the downtime after leader n1 crashes. Its last heartbeat leaves at time 0, and is modelled by
     /// booting each survivor, with a fresh election timer, when the heartbeat would arrive.
-    fn downtime(&self, seed: u64, heartbeat_us: u64) -> Sample {
+    fn downtime(&self, seed: u64, heartbeat_us: u64) -> TrialSample {
         let crash_us = KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..heartbeat_us));
         let survivors = (2..=self.servers).map(|server| {
             let (low_us, high_us) = self.latency_us;
@@ -288,20 +288,20 @@ impl Cluster {
             let is_established = elections::is_leader_established((&state.world).into(), term);
             is_established.then(|| step.at_us.saturating_sub(crash_us) as f64)
         });
-        if let Sample::Censored(until_us) = sample {
-            Sample::Censored(until_us - crash_us as f64)
+        if let TrialSample::Censored(until_us) = sample {
+            TrialSample::Censored(until_us - crash_us as f64)
         } else {
             sample
         }
     }
 
-    fn first_leader(&self, seed: u64, down: u64) -> Sample {
+    fn first_leader(&self, seed: u64, down: u64) -> TrialSample {
         self.measure(self.run(seed, down, Vec::new()), |state, step| {
             elections::election_winner((&state.world).into(), step.into()).map(|_| step.at_us as f64)
         })
     }
 
-    fn sample_split_vote(&self, seed: u64, down: u64) -> Sample {
+    fn sample_split_vote(&self, seed: u64, down: u64) -> TrialSample {
         let mut first = None;
         let sample = self.measure(self.run(seed, down, Vec::new()), |state, step| {
             if step.notes.iter().any(|note| note.name() == "became candidate") {
@@ -311,21 +311,22 @@ impl Cluster {
             Some(f64::from(u8::from(first.is_some_and(|first| term > first))))
         });
         // A censored trial elected no leader, so its first election was split.
-        if let Sample::Censored(_) = sample { Sample::Value(1.0) } else { sample }
+        if let TrialSample::Censored(_) = sample { TrialSample::Value(1.0) } else { sample }
     }
 
     /// Plays the run until `observe` returns a value or the trial limit is reached.
-    fn measure(&self, mut run: Run, mut observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> Sample {
+    fn measure(&self, mut run: Run, mut observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> TrialSample {
         let mut observed = None;
         while observed.is_none() {
             let played = run.play_with_observer(self.trial_limit_us, 64, |state, step| {
                 observed = observed.or_else(|| observe(state, step));
             });
             if played == 0 {
-                return observed.map_or(Sample::Censored(self.trial_limit_us as f64), Sample::Value);
+                return observed
+                    .map_or(TrialSample::Censored(self.trial_limit_us as f64), TrialSample::Value);
             }
         }
-        observed.map_or(Sample::Discarded, Sample::Value)
+        observed.map_or(TrialSample::Discarded, TrialSample::Value)
     }
 }
 
@@ -356,7 +357,7 @@ mod tests {
         let min_us = (TRIAL_LIMIT_US - 75_000) as f64;
         let sample = (series.trial)(1);
         assert!(
-            matches!(sample, Sample::Censored(us) if min_us < us && us <= TRIAL_LIMIT_US as f64),
+            matches!(sample, TrialSample::Censored(us) if min_us < us && us <= TRIAL_LIMIT_US as f64),
             "{sample:?}"
         );
     }
@@ -547,7 +548,7 @@ mod tests {
         (first.0 - other.0) / first.1.hypot(other.1)
     }
 
-    fn run_trials(series: &Series, trials: u64) -> (f64, f64) {
+    fn run_trials(series: &TrialSeries, trials: u64) -> (f64, f64) {
         let samples: Vec<f64> = (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
         mean_and_error(&samples)
     }
@@ -654,8 +655,8 @@ mod tests {
     fn trial_limit_scales_with_election_timeout() {
         let settings = settings(WAN.settings, 5, (9_500_000, 10_000_000), (200_000, 200_000));
         let series = &wan_series(&settings).unwrap()[0];
-        let samples: Vec<Sample> = (1..=20).map(series.trial.as_ref()).collect();
-        assert!(samples.iter().all(|sample| matches!(sample, Sample::Value(_))), "{samples:?}");
+        let samples: Vec<TrialSample> = (1..=20).map(series.trial.as_ref()).collect();
+        assert!(samples.iter().all(|sample| matches!(sample, TrialSample::Value(_))), "{samples:?}");
         assert!(samples.iter().any(|sample| sample.lower_bound() > Some(20_000_000.0)), "{samples:?}");
     }
 }

@@ -1,11 +1,11 @@
 //! The Raft lab: leader election, log replication, and the violations caused by disabling each rule.
 
-mod appearance;
 mod controls;
 mod diagram;
+mod diagram_history;
 pub mod elections;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod stall_reason;
 mod strings;

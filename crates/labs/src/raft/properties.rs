@@ -8,12 +8,14 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
 use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
-use faultscope_protocol::raft::{Command, Config, Log, Op, Raft, Reply, Role, Server, Value, key_name};
+use faultscope_protocol::raft::{
+    Command, Log, LogOperation, MembershipConfig, Raft, Reply, Role, Server, Value, key_name,
+};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor, stable_hash};
 use rpds::VectorSync;
 use serde_json::{Value as Json, json};
 
-use super::appearance::is_writing;
+use super::node_appearance::is_writing;
 use super::{Node, Step, World};
 
 pub(super) fn all() -> Vec<Property> {
@@ -27,7 +29,7 @@ pub(super) fn all() -> Vec<Property> {
     vec![
         always(
             "election-safety",
-            TypedMonitor::with_serializer(Leaders::default(), election_safety, Leaders::to_json),
+            TypedMonitor::with_serializer(LeadersByTerm::default(), election_safety, LeadersByTerm::to_json),
         ),
         always(
             "one-vote-a-term",
@@ -157,17 +159,17 @@ fn step_server<'a>(world: World<'a>, step: Step<'_>) -> Option<(NodeId, &'a Serv
 
 /// The leader of each term.
 #[derive(Clone, Default, Hash)]
-struct Leaders {
+struct LeadersByTerm {
     by_term: PersistentMap<u64, NodeId>,
 }
 
-impl Leaders {
+impl LeadersByTerm {
     fn to_json(&self) -> Json {
         self.by_term.iter().map(|(term, leader)| (term.to_string(), json!(leader))).collect()
     }
 }
 
-fn election_safety(leaders: &mut Leaders, world: World<'_>, step: Step<'_>) -> Observation {
+fn election_safety(leaders: &mut LeadersByTerm, world: World<'_>, step: Step<'_>) -> Observation {
     let Some((id, server)) = step_server(world, step).filter(|(_, server)| server.role == Role::Leader)
     else {
         return Observation::NotApplicable;
@@ -268,7 +270,7 @@ fn is_prefix(previous: &Log, current: &Log) -> bool {
 /// log.
 #[derive(Clone, Default, Hash)]
 struct LogMatchingState {
-    entries: PersistentMap<(u64, u64), (u64, Op)>,
+    entries: PersistentMap<(u64, u64), (u64, LogOperation)>,
     last_logs: ByServer<Log>,
 }
 
@@ -372,7 +374,7 @@ fn missing_entry(state: &CommittedEntries, id: NodeId, server: &Server) -> Optio
 /// The entry first applied at each index, and each server's last applied index in its current incarnation.
 #[derive(Clone, Default, Hash)]
 struct AppliedEntries {
-    entries: VectorSync<(u64, Op)>,
+    entries: VectorSync<(u64, LogOperation)>,
     last_applied: ByServer<u64>,
 }
 
@@ -451,7 +453,7 @@ fn handover_grace_us(node: Node<'_>) -> u64 {
 }
 
 /// A server's role, term, leader and configuration.
-type ServerSummary = (Role, u64, Option<NodeId>, Config);
+type ServerSummary = (Role, u64, Option<NodeId>, MembershipConfig);
 
 /// Returns a server's summary, or `None` if it is not running.
 fn server_summary(node: Node<'_>) -> Option<ServerSummary> {

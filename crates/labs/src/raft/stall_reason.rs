@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::request_liveness;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::raft::{Command, Config, Log, Params, Raft, Role, Server};
+use faultscope_protocol::raft::{Command, Log, MembershipConfig, Params, Raft, Role, Server};
 use faultscope_sim::Status;
 
 use super::{Node, World, strings};
@@ -102,7 +102,7 @@ fn lacks_command(log: &Log, server: NodeId, op: u64) -> bool {
 }
 
 /// Detects that no majority of servers is running.
-fn majority_down(world: World<'_>, config: &Config) -> Option<StallReason> {
+fn majority_down(world: World<'_>, config: &MembershipConfig) -> Option<StallReason> {
     let voters = config.voters();
     let up = voters.iter().filter(|&server| is_up(world, server)).count();
     let text = strings::TOO_FEW;
@@ -127,7 +127,7 @@ fn isolated_leader(world: World<'_>, leader: NodeId, server: &Server) -> Option<
 /// Explains why there is no leader.
 fn explain_no_leader(world: World<'_>) -> StallReason {
     let newest = running_servers(world).map(|(_, server)| server.config).max_by_key(|config| config.index);
-    let can_win = |id: NodeId, config: &Config| {
+    let can_win = |id: NodeId, config: &MembershipConfig| {
         let reaches = |other: NodeId| {
             is_up(world, other) && !world.is_partitioned(id, other) && !world.is_partitioned(other, id)
         };

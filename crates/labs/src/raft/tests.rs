@@ -4,9 +4,9 @@ mod reports;
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::builder::{build_config, nemesis};
+use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_protocol::raft::{Op, Raft};
+use faultscope_protocol::raft::{LogOperation, Raft};
 use faultscope_sim::{MonitorStatus, Run};
 
 use super::strings::setting;
@@ -231,7 +231,9 @@ fn read_index_and_lease_reads_bypass_log() {
         session.play_ahead(5_000_000, 100_000);
         let world = &session.run().head().world;
         let logs = world.servers().filter_map(|node| node.machine::<Raft>()?.as_server());
-        logs.flat_map(|server| server.log.iter()).filter(|entry| matches!(entry.op, Op::Read { .. })).count()
+        logs.flat_map(|server| server.log.iter())
+            .filter(|entry| matches!(entry.op, LogOperation::Read { .. }))
+            .count()
     };
     assert!(reads_in_log("basic") > 20);
     assert_eq!((reads_in_log("read-index"), reads_in_log("lease"), reads_in_log("local-read")), (0, 0, 0));
@@ -306,7 +308,7 @@ fn exported_states_never_revert_committed_entries() {
         settings.set(setting::SNAPSHOT_AFTER.key, faultscope_framework::lab::schema::SettingValue::Number(3));
         settings
             .set(engine::DISK_US.key, faultscope_framework::lab::schema::SettingValue::Range(1_000, 30_000));
-        let faults = faultscope_framework::analysis::check::Faults::Random(seed);
+        let faults = faultscope_framework::analysis::check::FaultPlan::Random(seed);
         let trial = faultscope_framework::analysis::check::Trial {
             lab: &LAB,
             variant,

@@ -20,9 +20,9 @@ use faultscope_protocol::raft::{Command, MembershipMode, Message, Params, Raft, 
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 use serde_json::{Map, Value};
 
-use super::history::RaftHistory;
+use super::diagram_history::RaftHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, controls, diagram, properties, stall_reason};
+use super::{Node, World, controls, diagram, node_appearance, properties, stall_reason};
 
 /// The model of the Raft lab.
 pub(super) struct RaftModel {
@@ -333,7 +333,7 @@ impl LabModel for RaftModel {
 
     const FORMATTERS: Formatters<Raft> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
-    const STATE: StateFn<Raft> = appearance::state;
+    const STATE: StateFn<Raft> = node_appearance::state;
 
     fn settings(&self) -> Vec<Setting> {
         let defaults = Params::default();
@@ -421,7 +421,7 @@ impl LabModel for RaftModel {
     }
 
     fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
-        appearance::partial_state(node, key)
+        node_appearance::partial_state(node, key)
     }
 
     /// Offers the membership changes that an operator could ask of a leader at any moment.
@@ -447,7 +447,7 @@ impl LabModel for RaftModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
@@ -469,7 +469,7 @@ impl LabModel for RaftModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::terms(world).max().unwrap_or(0)
+        node_appearance::terms(world).max().unwrap_or(0)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

@@ -6,10 +6,10 @@ mod timelines;
 
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::recovery::{Bank, Branch, Message, OPENING_BALANCE, Order, Rule};
+use faultscope_protocol::recovery::{Bank, BankBranch, Message, OPENING_BALANCE, Order, Rule};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
 
-use super::history::Timelines;
+use super::diagram_history::Timelines;
 use super::strings::{self, branch_letter, dollars};
 use super::{Node, World, state};
 
@@ -129,7 +129,7 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     let term = |node| state::branch(node).map_or("?".to_owned(), |branch| dollars(branch.account.balance));
     let terms = world.servers().map(term).collect::<Vec<_>>().join(" + ");
     let sum_of =
-        |amount: &dyn Fn(&Branch) -> u32| branches.iter().map(|(_, branch)| amount(branch)).sum::<u32>();
+        |amount: &dyn Fn(&BankBranch) -> u32| branches.iter().map(|(_, branch)| amount(branch)).sum::<u32>();
     let in_flight: u32 = branches
         .iter()
         .flat_map(|&(from, sender)| {

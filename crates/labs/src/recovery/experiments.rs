@@ -2,9 +2,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -39,11 +39,11 @@ pub(super) static RESPONSE_LATENCY: Experiment = experiment::RECOVERY_ANSWER.bui
 );
 
 #[expect(clippy::unnecessary_wraps, reason = "all experiments share this signature")]
-fn latency_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let [latency_us, disk_us] = [setting::LATENCY_US, setting::DISK_US].map(|key| settings.number(key));
-    let series = |name: String, method: &'static str, interval_us: u64, expected_us: u64| Series {
+    let series = |name: String, method: &'static str, interval_us: u64, expected_us: u64| TrialSeries {
         name,
-        measure: Measure::Time,
+        measure: SampleUnit::Time,
         statistics: vec![ReportedStatistic::with_reference(
             Statistic::Mean,
             expected_us as f64,
@@ -61,7 +61,7 @@ fn latency_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Returns the latency of an order from c1 to n2, issued at a random point between two checkpoints.
-fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, disk_us: u64) -> Sample {
+fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, disk_us: u64) -> TrialSample {
     let overrides = vec![
         (lab_setting::METHOD.key, method.to_owned()),
         (lab_setting::CLIENTS.key, "1".to_owned()),
@@ -82,7 +82,7 @@ fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, dis
             waited_us = step.called_us.map(|called_us| step.at_us - called_us);
         }
     });
-    waited_us.map_or(Sample::Discarded, |waited_us| Sample::Value(waited_us as f64))
+    waited_us.map_or(TrialSample::Discarded, |waited_us| TrialSample::Value(waited_us as f64))
 }
 
 /// Measures the fraction of time that a branch loses to checkpoints and rollbacks.
@@ -102,7 +102,7 @@ const MAX_INTERVAL_US: u64 = 10_000_000;
 /// The mean number of crashes per trial.
 const CRASHES_PER_TRIAL: u64 = 10;
 
-fn interval_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (cost_us, mtbf_us) = (settings.number(setting::COST_US), settings.number(setting::MTBF_US));
     // Compare Young's optimal interval with shorter and longer ones.
     let best_us = (2 * cost_us * mtbf_us).isqrt();
@@ -110,9 +110,9 @@ fn interval_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     let is_valid = |&interval_us: &u64| (2 * cost_us..=MAX_INTERVAL_US).contains(&interval_us);
     let series = |interval_us: u64| {
         let (cost, interval, mtbf) = (cost_us as f64, interval_us as f64, mtbf_us as f64);
-        Series {
+        TrialSeries {
             name: format!("T = {} ms", interval_us / 1_000),
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: vec![ReportedStatistic::with_reference(
                 Statistic::Mean,
                 cost / interval + interval / (2.0 * mtbf),
@@ -125,7 +125,7 @@ fn interval_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Returns the fraction of time that n2 spends blocked by checkpoints or on work that is rolled back.
-fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> Sample {
+fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> TrialSample {
     let disk_us = cost_us / 2;
     let overrides = vec![
         (lab_setting::CLIENTS.key, "0".to_owned()),
@@ -174,7 +174,7 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> S
             wasted_us += crashed_us - taken_us.get(number).copied().unwrap_or(0);
         }
     });
-    Sample::Value(wasted_us as f64 / until_us as f64)
+    TrialSample::Value(wasted_us as f64 / until_us as f64)
 }
 
 #[cfg(test)]
@@ -186,7 +186,7 @@ mod tests {
     fn youngs_interval_minimizes_waste() {
         const TRIALS: u64 = 60;
         let all_series = interval_series(&Settings::defaults(&(INTERVAL.settings)())).expect("lines");
-        let mean = |series: &Series| {
+        let mean = |series: &TrialSeries| {
             (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).sum::<f64>() / TRIALS as f64
         };
         let means: Vec<f64> = all_series.iter().map(mean).collect();

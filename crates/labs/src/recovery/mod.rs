@@ -3,10 +3,10 @@
 //! All variants run [`faultscope_protocol::recovery`], each with a different checkpointing method or a
 //! disabled rule.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

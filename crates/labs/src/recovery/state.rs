@@ -1,7 +1,9 @@
 //! Node state as JSON for traces and the inspector, and accessors used by rendering and properties.
 
 use faultscope_framework::lab::ConservedQuantity;
-use faultscope_protocol::recovery::{Account, Bank, Branch, BranchStorage, CheckpointMethod, Client, Event};
+use faultscope_protocol::recovery::{
+    Account, Bank, BankBranch, BranchStorage, CheckpointMethod, Client, Event,
+};
 use serde_json::{Map, Value, json};
 
 use super::Node;
@@ -16,7 +18,7 @@ pub(super) fn storage(node: Node<'_>) -> Option<&BranchStorage> {
 }
 
 /// Returns the node's state if it is a running branch.
-pub(super) fn branch(node: Node<'_>) -> Option<&Branch> {
+pub(super) fn branch(node: Node<'_>) -> Option<&BankBranch> {
     match node.machine() {
         Some(Bank::Branch(branch)) => Some(branch),
         _ => None,
@@ -68,11 +70,11 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
 }
 
 /// Returns the name of a branch's checkpointing phase.
-pub(super) fn phase(node: Node<'_>, branch: &Branch) -> &'static str {
+pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> &'static str {
     let is_two_phase = node.params().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
-        Branch { recording: Some(_), .. } => "recording",
-        Branch { tentative: Some(_), .. } if is_two_phase => "silent",
+        BankBranch { recording: Some(_), .. } => "recording",
+        BankBranch { tentative: Some(_), .. } if is_two_phase => "silent",
         _ => "open",
     }
 }

@@ -18,9 +18,9 @@ use faultscope_framework::lab::{
 use faultscope_protocol::recovery::{Bank, CheckpointMethod, Message, Order, Params, Rule};
 use faultscope_sim::{Action, FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::Timelines;
+use super::diagram_history::Timelines;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state};
 
 /// The model of the rollback recovery protocol.
 pub(super) struct BankModel;
@@ -182,11 +182,11 @@ impl LabModel for BankModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node, lang)
+        node_appearance::node_name(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
@@ -228,10 +228,10 @@ impl LabModel for BankModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::timeline_epoch(world)
+        node_appearance::timeline_epoch(world)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        appearance::epoch_label(epoch)
+        node_appearance::epoch_label(epoch)
     }
 }

@@ -11,7 +11,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
-use super::history::ReplicationHistory;
+use super::diagram_history::ReplicationHistory;
 use super::{Node, World, state, strings};
 
 /// The width from which clients are drawn beside the servers, in pixels.
@@ -45,7 +45,7 @@ pub(super) fn draw(world: World<'_>, history: &ReplicationHistory, diagram: &mut
 }
 
 /// The facts that all lanes share.
-struct Lanes<'a> {
+struct LaneContext<'a> {
     history: &'a ReplicationHistory,
     /// The most recently promoted primary and its log.
     primary: Option<(NodeId, &'a Log)>,
@@ -67,7 +67,7 @@ fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Di
     let end = servers.iter().filter_map(|&node| state::stored_log(node)).map(Log::end).max().unwrap_or(0);
     let digits = end.to_string().len() as f64;
     let cell_width = (track.width / 11.0).clamp(30.0, 46.0).max(7.0 * digits + 11.0);
-    let lanes = Lanes {
+    let lanes = LaneContext {
         history,
         primary: history.primary.and_then(|(_, id)| Some((id, state::stored_log(world.node(id)?)?))),
         window: StripWindow::newest(1..end.saturating_add(2), track.width, cell_width),
@@ -86,7 +86,7 @@ fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Di
 /// Draws the band over acknowledged writes that no standby has, and a caption for those or for lost writes.
 fn draw_exposure(
     servers: &[Node<'_>],
-    lanes: &Lanes<'_>,
+    lanes: &LaneContext<'_>,
     diagram: &mut Diagram<'_>,
     mut banner: Rect,
     track: Rect,
@@ -154,7 +154,7 @@ fn epoch_text(epoch: u32, lang: Lang) -> String {
 }
 
 /// Draws a server's log, its applied or acknowledged position above it, and its lag or a warning below it.
-fn draw_log(node: Node<'_>, lanes: &Lanes<'_>, diagram: &mut Diagram<'_>, row: Rect) {
+fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, row: Rect) {
     let Some(log) = state::stored_log(node) else { return };
     let (lang, window, server) = (diagram.lang(), lanes.window, state::as_server(node));
     let style = diagram.node_style(node.id, NodeShape::Cylinder);

@@ -3,9 +3,9 @@
 mod products;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides as Pairs, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides as Pairs, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -46,7 +46,7 @@ pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     || vec![setting::APPLY_US.micros(100_000).within(1_000..=10_000_000)],
     |settings: &Settings| {
         let apply_us = settings.number(setting::APPLY_US);
-        let mut series: Vec<Series> = [15, 30, 60].map(|seconds| lag_series(apply_us, seconds)).into();
+        let mut series: Vec<TrialSeries> = [15, 30, 60].map(|seconds| lag_series(apply_us, seconds)).into();
         series.push(latency_ratio_series(apply_us, 60));
         Ok(series)
     },
@@ -63,13 +63,13 @@ fn lag_run(apply_us: u64, seed: u64) -> Run {
     trial_run(&ASYNC, &set, seed, Vec::new())
 }
 
-fn lag_series(apply_us: u64, seconds: u64) -> Series {
+fn lag_series(apply_us: u64, seconds: u64) -> TrialSeries {
     // Two of three commands are writes.
     let (write_rate, apply_rate) = (2.0 / 3.0 / PERIOD_US as f64, 1.0 / apply_us as f64);
     let lag = (write_rate - apply_rate).max(0.0) * (seconds * SECOND_US) as f64;
-    Series {
+    TrialSeries {
         name: format!("t = {seconds} s"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: mean_with_reference(lag, words::FORMULA),
         trial: Box::new(move |seed| {
             let mut run = lag_run(apply_us, seed);
@@ -82,15 +82,15 @@ fn lag_series(apply_us: u64, seconds: u64) -> Series {
             };
             let (first, last) = (lag_at(START_US), lag_at(START_US + seconds * SECOND_US));
             let growth = first.zip(last).map(|(first, last)| last as f64 - first as f64);
-            growth.map_or(Sample::Discarded, Sample::Value)
+            growth.map_or(TrialSample::Discarded, TrialSample::Value)
         }),
     }
 }
 
-fn latency_ratio_series(apply_us: u64, seconds: u64) -> Series {
-    Series {
+fn latency_ratio_series(apply_us: u64, seconds: u64) -> TrialSeries {
+    TrialSeries {
         name: format!("Ts/Tr, t = {seconds} s"),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: vec![ReportedStatistic::new(Statistic::Mean)],
         trial: Box::new(move |seed| {
             // Total read latency and read count, for n1 and n2.
@@ -104,7 +104,7 @@ fn latency_ratio_series(apply_us: u64, seconds: u64) -> Series {
                 }
             });
             let [source, replica] = reads.map(|(time_us, count)| time_us as f64 / count as f64);
-            if replica > 0.0 { Sample::Value(source / replica) } else { Sample::Discarded }
+            if replica > 0.0 { TrialSample::Value(source / replica) } else { TrialSample::Discarded }
         }),
     }
 }

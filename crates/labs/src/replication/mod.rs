@@ -3,10 +3,10 @@
 //! All variants run [`faultscope_protocol::replication`]. They differ in how many standbys confirm a write,
 //! how many are consulted before a promotion, and which rule is disabled.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

@@ -11,8 +11,8 @@ use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use super::LAB;
+use super::diagram_history::ReplicationHistory;
 use super::experiments::REPLICA_LAG;
-use super::history::ReplicationHistory;
 use super::variants::{DEGRADED, FALSE_SUSPICION, LOST_WRITE, TWO_WRITERS};
 use crate::testing::{
     assert_only_flawed_variants_fail, assert_shows, observe, oracle_trials, random_trial,

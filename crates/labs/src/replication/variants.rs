@@ -20,9 +20,9 @@ use faultscope_protocol::replication::{
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactory};
 
-use super::history::ReplicationHistory;
+use super::diagram_history::ReplicationHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, Step, World, appearance, diagram, properties, state};
+use super::{Node, Step, World, diagram, node_appearance, properties, state};
 
 pub(super) struct ReplicationModel;
 
@@ -308,7 +308,7 @@ impl LabModel for ReplicationModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {

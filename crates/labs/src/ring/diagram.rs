@@ -15,7 +15,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::ring::{Client, Message, Ring, key_name};
 
 use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
-use super::appearance::key_count;
+use super::node_appearance::key_count;
 use super::ownership::RingHistory;
 use super::strings::{self, setting};
 use super::{Node, World, has_ring, newest_view};

@@ -4,11 +4,11 @@
 mod proxies;
 
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings};
-use faultscope_protocol::ring::placement::{Algorithm, Placement, Scheme, moved};
+use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 
 mod words {
@@ -28,14 +28,14 @@ fn nodes_setting(default: u64) -> Setting {
     setting::NODES.number(2..=100, default)
 }
 
-fn balance_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn balance_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let nodes = settings.number(setting::NODES);
     let series = |virtual_nodes: u32| {
         let (n, v) = (nodes as f64, f64::from(virtual_nodes));
         let reference = ReferenceValue { value: ((n - 1.0) / (n * v + 1.0)).sqrt(), source: words::FORMULA };
-        Series {
+        TrialSeries {
             name: format!("v = {virtual_nodes}"),
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: vec![ReportedStatistic {
                 statistic: Statistic::RootMean,
                 reference: Some(reference),
@@ -46,14 +46,14 @@ fn balance_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
     Ok(VIRTUAL_NODES.into_iter().map(series).collect())
 }
 
-fn share_variance(seed: u64, nodes: u64, virtual_nodes: u32) -> Sample {
-    let scheme = Scheme { virtual_nodes, ..Scheme::new(Algorithm::Ring) };
+fn share_variance(seed: u64, nodes: u64, virtual_nodes: u32) -> TrialSample {
+    let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
     let Some(shares) = Placement::new(scheme, node_names(seed, nodes)).shares_ppb() else {
-        return Sample::Discarded;
+        return TrialSample::Discarded;
     };
     let mean_share = 1e9 / nodes as f64;
     let square = |share: &u64| (*share as f64 / mean_share - 1.0) * (*share as f64 / mean_share - 1.0);
-    Sample::Value(shares.iter().map(square).sum::<f64>() / nodes as f64)
+    TrialSample::Value(shares.iter().map(square).sum::<f64>() / nodes as f64)
 }
 
 fn node_names(seed: u64, nodes: u64) -> impl Iterator<Item = String> {
@@ -64,7 +64,7 @@ fn node_names(seed: u64, nodes: u64) -> impl Iterator<Item = String> {
 pub(super) static LOOKUP: Experiment =
     experiment::RING_LOOKUP.build(200, || vec![nodes_setting(16)], lookup_series);
 
-fn lookup_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let nodes = settings.number(setting::NODES);
     let series = |virtual_nodes: u32| {
         let points = nodes * u64::from(virtual_nodes);
@@ -73,15 +73,15 @@ fn lookup_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
             value: f64::from(points.next_power_of_two().ilog2() + 1),
             source: words::FORMULA,
         };
-        let scheme = Scheme { virtual_nodes, ..Scheme::new(Algorithm::Ring) };
+        let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
         let placement = Placement::new(scheme, node_names(0, nodes));
-        Series {
+        TrialSeries {
             name: format!("nv = {points}"),
-            measure: Measure::Count,
+            measure: SampleUnit::Count,
             statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
             trial: Box::new(move |seed| {
                 let key = KeyedRandom::new(seed, "key", 0, 0).in_range(&(0..u64::MAX));
-                Sample::Value(f64::from(placement.search(key).1))
+                TrialSample::Value(f64::from(placement.search(key).1))
             }),
         }
     };
@@ -95,14 +95,14 @@ pub(super) static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
     movement_series,
 );
 
-fn movement_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn movement_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (nodes, keys) = (settings.number(setting::NODES), settings.number(setting::KEYS));
     let series = |algorithm: Algorithm| {
         let value = expected_moved_fraction(algorithm, nodes, keys);
         let reference = ReferenceValue { value, source: words::FORMULA };
-        Series {
+        TrialSeries {
             name: algorithm.name().to_owned(),
-            measure: Measure::Fraction,
+            measure: SampleUnit::Fraction,
             statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
             trial: Box::new(move |seed| moved_fraction(seed, algorithm, nodes, keys)),
         }
@@ -126,14 +126,14 @@ fn expected_moved_fraction(algorithm: Algorithm, nodes: u64, keys: u64) -> f64 {
     numbers.filter(|number| number % nodes != number % (nodes + 1)).count() as f64 / all as f64
 }
 
-fn moved_fraction(seed: u64, algorithm: Algorithm, nodes: u64, keys: u64) -> Sample {
+fn moved_fraction(seed: u64, algorithm: Algorithm, nodes: u64, keys: u64) -> TrialSample {
     let keys: Vec<String> = (0..keys).map(|key| format!("{seed:x}/{key}")).collect();
-    let build_placement = |nodes| Placement::new(Scheme::new(algorithm), node_names(seed, nodes));
+    let build_placement = |nodes| Placement::new(PlacementScheme::new(algorithm), node_names(seed, nodes));
     let before = build_placement(nodes);
     let after = before.rebalance_to(build_placement(nodes + 1));
     let before = before.place(keys.iter().map(String::as_str));
     let after = after.place(keys.iter().map(String::as_str));
-    Sample::Value(moved(&before, &after).len() as f64 / keys.len() as f64)
+    TrialSample::Value(moved(&before, &after).len() as f64 / keys.len() as f64)
 }
 
 #[cfg(test)]
@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     /// Returns the mean and standard error over the first `trials` seeds.
-    fn mean_and_error(series: &Series, trials: u64) -> (f64, f64) {
+    fn mean_and_error(series: &TrialSeries, trials: u64) -> (f64, f64) {
         let samples: Vec<f64> = (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
         let count = samples.len() as f64;
         let mean = samples.iter().sum::<f64>() / count;
@@ -151,7 +151,7 @@ mod tests {
         (mean, (squares / (count * (count - 1.0))).sqrt())
     }
 
-    fn reference_value(series: &Series) -> f64 {
+    fn reference_value(series: &TrialSeries) -> f64 {
         series.statistics[0].reference.expect("the series should have a reference value").value
     }
 

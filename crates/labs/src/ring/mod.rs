@@ -1,14 +1,14 @@
 //! The hash ring lab: key placement, and key migration when nodes join or leave.
 
-mod appearance;
+mod cli_tool;
 mod controls;
 mod diagram;
 mod experiments;
+mod node_appearance;
 mod ownership;
 mod properties;
 mod state;
 mod strings;
-mod tool;
 mod variants;
 
 #[cfg(test)]
@@ -30,7 +30,7 @@ type Step<'a> = TypedStep<'a, Ring>;
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     // Keep the CLI tool out of the web build.
-    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[tool::TOOL] },
+    tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
     experiments: &[
         &experiments::BALANCE,
         &experiments::MOVEMENT,

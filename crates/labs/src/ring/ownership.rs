@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort, sort_by_key};
-use faultscope_protocol::ring::placement::{Algorithm, Placement, Scheme};
+use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
 use faultscope_protocol::ring::{Command, Note, Params, Ring, View, key_name};
 use faultscope_scene::{Point, unit_vector};
 use faultscope_sim::{History, StepKind};
@@ -156,7 +156,7 @@ impl Ownership {
     /// Returns the owners that the same keys would have on the same servers under `hash(key) mod N`.
     pub(super) fn keys_under_mod_n(&self, params: &Params) -> &KeyTable {
         self.keys_under_mod_n.get_or_init(|| {
-            let scheme = Scheme { hashed_keys: true, ..Scheme::new(Algorithm::ModN) };
+            let scheme = PlacementScheme { hashed_keys: true, ..PlacementScheme::new(Algorithm::ModN) };
             let owners = |known: &KeyOwners| {
                 let hash = scheme.position(&key_name(known.key), 0);
                 let owner =

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
@@ -39,7 +39,7 @@ fn verdict<'a>(session: &'a Session, id: &str) -> &'a MonitorStatus {
     found.map_or_else(|| panic!("no property {id}"), |property| &property.status)
 }
 
-fn trial(variant: &str, seed: u64, faults: Faults, until_us: u64) -> Trial {
+fn trial(variant: &str, seed: u64, faults: FaultPlan, until_us: u64) -> Trial {
     let variant = LAB.variant(variant).unwrap_or_else(|| panic!("no variant {variant}"));
     let settings = Settings::defaults(&variant.settings());
     Trial { lab: &LAB, variant, settings, seed, faults, until_us }
@@ -48,7 +48,7 @@ fn trial(variant: &str, seed: u64, faults: Faults, until_us: u64) -> Trial {
 #[test]
 fn correct_variants_hold_non_vacuously() {
     for variant in ["ring", "ketama"] {
-        let result = trial(variant, 1, Faults::None, 60_000_000).evaluate();
+        let result = trial(variant, 1, FaultPlan::None, 60_000_000).evaluate();
         assert!(result.replies[0] >= 1_000, "{variant}: {:?}", result.replies);
         for checked in &result.properties {
             assert!(checked.premises > 0 && !checked.is_violated(), "{variant}: {checked:?}");
@@ -65,7 +65,7 @@ fn correct_variants_hold_under_faults() {
     let mut moved = 0;
     for seed in 0..12 {
         for variant in ["ring", "ketama"] {
-            let result = trial(variant, seed, Faults::Random(seed), 20_000_000).evaluate();
+            let result = trial(variant, seed, FaultPlan::Random(seed), 20_000_000).evaluate();
             for checked in &result.properties {
                 assert!(!checked.is_violated(), "{checked:?} in {}", result.counterexample(checked));
                 moved += u64::from(checked.id == "only-what-must" && checked.premises > 0);
@@ -177,7 +177,7 @@ const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 fn verdicts_match_disk_oracle() {
     for variant in LAB.variants {
         for seed in oracle_seeds(5) {
-            let spec = trial(variant.info().id, seed, Faults::Random(seed), 6_000_000).spec();
+            let spec = trial(variant.info().id, seed, FaultPlan::Random(seed), 6_000_000).spec();
             let session = play(&spec.to_string(), 6_000_000);
             let from_monitors: BTreeSet<&str> =
                 violations(&session).into_iter().filter(|id| ORACLE_PROPERTIES.contains(id)).collect();

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::builder::parse_settings;
+use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::experiment::ProductPreset;
@@ -15,15 +15,15 @@ use faultscope_framework::lab::schema::{
     Setting, Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, CommandConstraint, Variant};
-use faultscope_protocol::ring::placement::{Algorithm, Proxy, Scheme};
+use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme, Proxy};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, KEY_NAMES, Message, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, FaultKind, MakeCommand, ParseCommandError, Property, TypedFactory};
 
 use super::ownership::RingHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{
-    HOT_KEY, Node, World, appearance, controls, diagram, has_load_bound, has_ring, newest_view, properties,
-    state,
+    HOT_KEY, Node, World, controls, diagram, has_load_bound, has_ring, newest_view, node_appearance,
+    properties, state,
 };
 
 /// The role of every storage node except the first, which is the coordinator.
@@ -324,11 +324,11 @@ impl LabModel for RingModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node, lang)
+        node_appearance::node_name(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
@@ -359,7 +359,7 @@ impl LabModel for RingModel {
 }
 
 /// Returns the placement scheme configured by a product's run spec.
-pub(super) fn product_scheme(variant: &VariantRow<RingModel>, product: &ProductPreset) -> Scheme {
+pub(super) fn product_scheme(variant: &VariantRow<RingModel>, product: &ProductPreset) -> PlacementScheme {
     let settings = parse_settings(&variant.settings(), product.settings());
     let settings = settings.unwrap_or_else(|error| panic!("{}: {}", product.name, error.message(Lang::En)));
     variant.model.params(&settings).scheme()

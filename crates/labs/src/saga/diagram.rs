@@ -10,12 +10,12 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::saga::{
-    Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, State, Style as SagaStyle, price,
+    CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, State, price,
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
 
-use super::history::{OrderHistory, OrderRecord};
-use super::state::{self, Money};
+use super::diagram_history::{OrderHistory, OrderRecord};
+use super::state::{self, MoneyBreakdown};
 use super::strings::{self, dollars, signed_dollars};
 use super::{Node, World};
 
@@ -143,7 +143,7 @@ fn order_state(
 
 /// Draws the sum of the balances, reservations and money in transit.
 fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
-    let (lang, money) = (diagram.lang(), Money::from_world(world));
+    let (lang, money) = (diagram.lang(), MoneyBreakdown::from_world(world));
     let mut rest = String::new();
     for (text, amount) in
         [(strings::AMOUNT_RESERVED, money.held), (strings::AMOUNT_IN_TRANSIT, money.in_transit)]

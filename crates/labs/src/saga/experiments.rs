@@ -1,9 +1,9 @@
 //! An experiment comparing the client latency of the coordination styles.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReferenceValue, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::engine;
 use faultscope_sim::{Action, StepKind};
@@ -32,15 +32,15 @@ pub(super) static LATENCY: Experiment = experiment::SAGA_LATENCY.build(
     },
 );
 
-fn latency_series(sellers: u64, id: &'static str, delays: u64) -> Series {
+fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
     let reference = ReferenceValue { value: (delays * DELAY_US) as f64, source: words::BY_HAND };
-    Series {
+    TrialSeries {
         name: format!("n = {}, {id}", sellers + 1),
-        measure: Measure::Time,
+        measure: SampleUnit::Time,
         statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
         trial: Box::new(move |seed| {
             let variant = variants::ALL.iter().find(|variant| variant.info().id == id);
-            let Some(&variant) = variant else { return Sample::Discarded };
+            let Some(&variant) = variant else { return TrialSample::Discarded };
             let fixed_latency = format!("{DELAY_US}-{DELAY_US}");
             let overrides = [
                 (lab_setting::SELLERS.key, sellers.to_string()),
@@ -57,7 +57,7 @@ fn latency_series(sellers: u64, id: &'static str, delays: u64) -> Series {
                     replied_us = replied_us.or(Some(step.at_us));
                 }
             });
-            replied_us.map_or(Sample::Discarded, |at_us| Sample::Value(at_us as f64))
+            replied_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value(at_us as f64))
         }),
     }
 }

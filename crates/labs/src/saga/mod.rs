@@ -3,10 +3,10 @@
 //! Every variant runs [`faultscope_protocol::saga`] in one coordination style; each naive variant disables
 //! one rule. `state` totals the money across nodes for both the diagram and the monitors.
 
-mod appearance;
 mod diagram;
+mod diagram_history;
 mod experiments;
-mod history;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;

@@ -1,14 +1,14 @@
 //! Safety and liveness monitors for sagas, evaluated after every step.
 
 use faultscope_core::NodeId;
-use faultscope_protocol::saga::{Message, Note, Order, Params, Reply, State, Style};
+use faultscope_protocol::saga::{CoordinationStyle, Message, Note, Order, Params, Reply, State};
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
-use super::state::{self, Money};
+use super::state::{self, MoneyBreakdown};
 use super::{Step, World};
 
 /// Returns the properties that apply to `style`.
-pub(super) fn all(style: Style, timeout_us: u64) -> Vec<Property> {
+pub(super) fn all(style: CoordinationStyle, timeout_us: u64) -> Vec<Property> {
     let open_orders = OpenOrders { timeout_us, open: Vec::new() };
     let mut properties = vec![
         Property::new("money-conserved", PropertyKind::Always, TypedMonitor::boxed((), money_conserved)),
@@ -17,21 +17,21 @@ pub(super) fn all(style: Style, timeout_us: u64) -> Vec<Property> {
         Property::new("dirty-read", PropertyKind::Sometimes, TypedMonitor::boxed(Vec::new(), dirty_read)),
     ];
     match style {
-        Style::Tcc => {
+        CoordinationStyle::Tcc => {
             properties.push(Property::new(
                 "no-hold-left",
                 PropertyKind::Always,
                 TypedMonitor::boxed((), no_leaked_reservation),
             ));
         }
-        Style::Outbox => {
+        CoordinationStyle::Outbox => {
             properties.push(Property::new(
                 "soft-state",
                 PropertyKind::Sometimes,
                 TypedMonitor::boxed((), soft_state),
             ));
         }
-        Style::Orchestrated | Style::Choreographed => {}
+        CoordinationStyle::Orchestrated | CoordinationStyle::Choreographed => {}
     }
     properties
 }
@@ -47,7 +47,7 @@ fn money_conserved((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
-    let money = Money::from_world(world);
+    let money = MoneyBreakdown::from_world(world);
     if money.sum() != money.initial {
         return Observation::Violated(vec![
             ("sum", money.sum().to_string()),

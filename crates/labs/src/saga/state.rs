@@ -1,8 +1,8 @@
 //! Node state as JSON for traces and the inspector, and money totals across nodes.
 
 use faultscope_protocol::saga::{
-    ORDER_SERVICE, Order, OrderService, PAYMENT, PAYMENT_SERVICE, Params, Progress, Saga, Service, State,
-    Style,
+    CoordinationStyle, ORDER_SERVICE, Order, OrderService, PAYMENT, PAYMENT_SERVICE, Params, Progress, Saga,
+    Service, State,
 };
 use serde_json::{Map, Value, json};
 
@@ -63,8 +63,8 @@ pub(super) fn order_service(world: World<'_>) -> Option<&OrderService> {
 }
 
 /// Returns whether the services pass an order on by events, without an orchestrator.
-pub(super) const fn is_event_driven(style: Style) -> bool {
-    matches!(style, Style::Choreographed | Style::Outbox)
+pub(super) const fn is_event_driven(style: CoordinationStyle) -> bool {
+    matches!(style, CoordinationStyle::Choreographed | CoordinationStyle::Outbox)
 }
 
 /// Returns whether `order` is still in progress.
@@ -91,7 +91,7 @@ pub(super) fn reserved_amount(params: &Params, node: Node<'_>, service: &Service
 
 /// A breakdown of all the money in the system.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Money {
+pub(super) struct MoneyBreakdown {
     pub(super) accounts: i32,
     /// Reserved, and so excluded from the balances.
     pub(super) held: i32,
@@ -101,7 +101,7 @@ pub(super) struct Money {
     pub(super) initial: i32,
 }
 
-impl Money {
+impl MoneyBreakdown {
     pub(super) fn from_world(world: World<'_>) -> Self {
         let Some(params) = world.node(PAYMENT_SERVICE).and_then(Node::params) else {
             return Self::default();

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
@@ -62,10 +62,12 @@ fn monitors_agree_with_balance_oracle() {
     for variant in LAB.variants {
         for seed in oracle_seeds(6) {
             // A single client ensures that there are moments with no open order.
-            let settings =
-                faultscope_framework::lab::builder::parse_settings(&variant.settings(), [("clients", "1")])
-                    .expect("the setting should parse");
-            let faults = Faults::Random(seed);
+            let settings = faultscope_framework::lab::config_builder::parse_settings(
+                &variant.settings(),
+                [("clients", "1")],
+            )
+            .expect("the setting should parse");
+            let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 8_000_000 };
             let report = trial.evaluate();
             let text = report.run.to_string();
@@ -149,13 +151,19 @@ fn step_that_times_out_after_recovery_rolls_back_every_requested_step() {
 fn step_timeouts_keep_every_property() {
     let variant = LAB.variants[0];
     for seed in oracle_seeds(6) {
-        let settings = faultscope_framework::lab::builder::parse_settings(
+        let settings = faultscope_framework::lab::config_builder::parse_settings(
             &variant.settings(),
             [("step_timeout_us", "28000")],
         )
         .expect("the setting should parse");
-        let trial =
-            Trial { lab: &LAB, variant, settings, seed, faults: Faults::Random(seed), until_us: 8_000_000 };
+        let trial = Trial {
+            lab: &LAB,
+            variant,
+            settings,
+            seed,
+            faults: FaultPlan::Random(seed),
+            until_us: 8_000_000,
+        };
         let report = trial.evaluate();
         assert_eq!(report.violations().next(), None, "{}", report.run);
     }

@@ -18,16 +18,16 @@ use faultscope_framework::lab::{
     SettingConstraint, Variant,
 };
 use faultscope_protocol::saga::{
-    Command, Message, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, Style, price,
+    Command, CoordinationStyle, Message, ORDER_SERVICE, ORDERS, PAYMENT, Params, Rule, SELLER, Saga, price,
 };
 use faultscope_sim::{FaultKind, ParseCommandError, Property, TypedFactory};
 
-use super::history::OrderHistory;
+use super::diagram_history::OrderHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, appearance, diagram, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state};
 
 struct SagaModel {
-    style: Style,
+    style: CoordinationStyle,
 }
 
 /// Allows every crash-recovery fault: money in transit may be delayed but eventually arrives.
@@ -57,22 +57,22 @@ pub(super) static ALL: &[&dyn Variant] = &[
     &VariantRow {
         info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
         preset: &[],
-        model: SagaModel { style: Style::Orchestrated },
+        model: SagaModel { style: CoordinationStyle::Orchestrated },
     },
     &VariantRow {
         info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
         preset: &[],
-        model: SagaModel { style: Style::Choreographed },
+        model: SagaModel { style: CoordinationStyle::Choreographed },
     },
     &VariantRow {
         info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS),
         preset: &[],
-        model: SagaModel { style: Style::Tcc },
+        model: SagaModel { style: CoordinationStyle::Tcc },
     },
     &VariantRow {
         info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
         preset: &[(setting::ROOMS.key, "3")],
-        model: SagaModel { style: Style::Outbox },
+        model: SagaModel { style: CoordinationStyle::Outbox },
     },
     &VariantRow {
         info: &variant::NO_IDEMPOTENCE.naive(
@@ -81,17 +81,17 @@ pub(super) static ALL: &[&dyn Variant] = &[
             &["money-conserved", "all-or-nothing"],
         ),
         preset: &[(DISABLED_RULES_KEY, "idempotence")],
-        model: SagaModel { style: Style::Orchestrated },
+        model: SagaModel { style: CoordinationStyle::Orchestrated },
     },
     &VariantRow {
         info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
         preset: &[(DISABLED_RULES_KEY, "outbox")],
-        model: SagaModel { style: Style::Choreographed },
+        model: SagaModel { style: CoordinationStyle::Choreographed },
     },
     &VariantRow {
         info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
         preset: &[(DISABLED_RULES_KEY, "late-try")],
-        model: SagaModel { style: Style::Tcc },
+        model: SagaModel { style: CoordinationStyle::Tcc },
     },
 ];
 
@@ -147,10 +147,10 @@ impl LabModel for SagaModel {
             setting::THINK_US.range((10_000, 40_000)),
             setting::RETRY_US.micros(defaults.retry_us),
         ];
-        if self.style == Style::Tcc {
+        if self.style == CoordinationStyle::Tcc {
             settings.push(setting::TRY_TIMEOUT_US.micros(defaults.try_timeout_us));
         }
-        if self.style == Style::Orchestrated {
+        if self.style == CoordinationStyle::Orchestrated {
             settings.push(setting::STEP_TIMEOUT_US.micros(0).within(0..=MAX_DURATION_US));
         }
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
@@ -170,11 +170,11 @@ impl LabModel for SagaModel {
             rooms: settings.number(setting::ROOMS) as i32,
             retry_us: settings.number(setting::RETRY_US),
             try_timeout_us: match self.style {
-                Style::Tcc => settings.number(setting::TRY_TIMEOUT_US),
+                CoordinationStyle::Tcc => settings.number(setting::TRY_TIMEOUT_US),
                 _ => defaults.try_timeout_us,
             },
             step_timeout_us: match self.style {
-                Style::Orchestrated => {
+                CoordinationStyle::Orchestrated => {
                     Some(settings.number(setting::STEP_TIMEOUT_US)).filter(|&timeout_us| timeout_us > 0)
                 }
                 _ => None,
@@ -202,11 +202,11 @@ impl LabModel for SagaModel {
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.style {
-            Style::Tcc => &[SettingConstraint {
+            CoordinationStyle::Tcc => &[SettingConstraint {
                 description: strings::LONG_TRY_TIMEOUT,
                 holds: |settings| settings.number(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
             }],
-            Style::Outbox => &[
+            CoordinationStyle::Outbox => &[
                 SettingConstraint {
                     description: strings::ENOUGH_SEATS,
                     holds: |settings| settings.number(setting::SEATS) >= affordable_trips(settings),
@@ -216,7 +216,7 @@ impl LabModel for SagaModel {
                     holds: |settings| settings.number(setting::ROOMS) >= affordable_trips(settings),
                 },
             ],
-            Style::Orchestrated | Style::Choreographed => &[],
+            CoordinationStyle::Orchestrated | CoordinationStyle::Choreographed => &[],
         }
     }
 
@@ -227,7 +227,7 @@ impl LabModel for SagaModel {
 
     fn command_constraints(&self) -> &'static [CommandConstraint] {
         match self.style {
-            Style::Outbox => &[CommandConstraint {
+            CoordinationStyle::Outbox => &[CommandConstraint {
                 command: command_name::PLACES,
                 description: strings::STOCK_UNCHANGED,
                 holds: |_, _| false,
@@ -246,11 +246,11 @@ impl LabModel for SagaModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::node_name(world, node, lang)
+        node_appearance::node_name(world, node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &OrderHistory, diagram: &mut Diagram<'_>) {
@@ -290,11 +290,11 @@ impl LabModel for SagaModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        state::order_service(world).and_then(state::newest_open_order).map_or(0, appearance::order_epoch)
+        state::order_service(world).and_then(state::newest_open_order).map_or(0, node_appearance::order_epoch)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        appearance::epoch_label(epoch)
+        node_appearance::epoch_label(epoch)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Correctness, Lab, Variant};
 use faultscope_framework::run::session::Session;

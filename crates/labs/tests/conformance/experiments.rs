@@ -2,7 +2,7 @@
 
 use faultscope_framework::analysis::experiment::{ExperimentError, chart};
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::experiment::Sample;
+use faultscope_framework::lab::experiment::TrialSample;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingKind;
 use faultscope_labs::catalogue::{experiment, experiments, open_experiment};
@@ -35,9 +35,9 @@ fn experiments_have_unique_ids_and_translations() {
 fn every_experiment_runs_and_renders(lab: &'static Lab) {
     for experiment in lab.experiments {
         let run = open_experiment(experiment.id, &[], Some(2), 1).expect("the experiment should open");
-        let samples: Vec<Sample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
+        let samples: Vec<TrialSample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
         assert!(!run.series().is_empty(), "{}", experiment.id);
-        assert!(samples.iter().all(|sample| *sample != Sample::Discarded), "{}", experiment.id);
+        assert!(samples.iter().all(|sample| *sample != TrialSample::Discarded), "{}", experiment.id);
         assert_eq!(samples[0], run.trial(0), "{}: a trial should be determined by its seed", experiment.id);
         let report = run.report(&samples);
         for lang in Lang::ALL {
@@ -72,7 +72,7 @@ fn setting_bounds_run_or_are_rejected(lab: &'static Lab) {
                 let overrides = [(setting.key.to_owned(), bound)];
                 match open_experiment(experiment.id, &overrides, Some(2), 1) {
                     Ok(run) => {
-                        assert_ne!(run.trial(0), Sample::Discarded, "{} {overrides:?}", experiment.id);
+                        assert_ne!(run.trial(0), TrialSample::Discarded, "{} {overrides:?}", experiment.id);
                     }
                     Err(error) => {
                         assert!(matches!(error, ExperimentError::IncompatibleSettings(_)), "{error}");
@@ -92,7 +92,7 @@ fn shared_trial_series_sum_to_total() {
     assert_eq!(shared, ["failover-rto", "incident-stages"]);
     for id in shared {
         let run = open_experiment(id, &[], Some(8), 2).expect("the experiment should open");
-        let samples: Vec<Sample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
+        let samples: Vec<TrialSample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
         let totals: Vec<f64> = samples
             .chunks(8)
             .map(|samples| samples.iter().filter_map(|sample| sample.lower_bound()).sum())

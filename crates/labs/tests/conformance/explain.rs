@@ -2,7 +2,7 @@
 //! violation.
 
 use faultscope_framework::analysis::explain::{
-    Cause, CauseSearch, Change, DELAY_WINDOW_US, MAX_CAUSES, MAX_REPLAYS,
+    Cause, CauseSearch, CounterfactualEdit, DELAY_WINDOW_US, MAX_CAUSES, MAX_REPLAYS,
 };
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
@@ -23,7 +23,7 @@ pub(super) const CHECKS: &[Check] = &[
 ];
 
 /// Returns the edit and English description of every factor in the explanation of a run.
-fn factors(spec: &str, id: &str) -> Vec<(Change, String)> {
+fn factors(spec: &str, id: &str) -> Vec<(CounterfactualEdit, String)> {
     let mut search = CauseSearch::new(&play_spec(spec), id).expect("the property should be violated");
     let causes = search.run(MAX_REPLAYS).expect("the search should finish").causes.clone();
     let describe = |cause: &Cause| {
@@ -37,7 +37,10 @@ fn factors(spec: &str, id: &str) -> Vec<(Change, String)> {
 /// Without a consumer's join at 10 ms, the same write is lost 0.5 ms later.
 fn event_that_only_shifts_the_violation_is_no_cause() {
     let factors = factors("queue:acks-1;r1;s11;@900000cut.n2_n4_c1_c2.n1_n3", "committed-kept");
-    assert!(factors.iter().any(|(change, _)| matches!(change, Change::RemoveAction(_))), "{factors:#?}");
+    assert!(
+        factors.iter().any(|(change, _)| matches!(change, CounterfactualEdit::RemoveAction(_))),
+        "{factors:#?}"
+    );
     assert!(!factors.iter().any(|(_, text)| text.contains("Join")), "{factors:#?}");
 }
 
@@ -45,7 +48,7 @@ fn deciding_setting_is_named_beside_the_fault() {
     let spec = "lock:ttl-fenced;r1;s13;fsync=everysec;@225021crash.n2.1;@958288restart.n2";
     let factors = factors(spec, "tokens-rise");
     assert!(
-        factors.iter().any(|(change, _)| *change == Change::ResetSetting("fsync".into())),
+        factors.iter().any(|(change, _)| *change == CounterfactualEdit::ResetSetting("fsync".into())),
         "{factors:#?}"
     );
     assert!(factors.iter().any(|(_, text)| text.starts_with("n2 crashes")), "{factors:#?}");
@@ -54,7 +57,7 @@ fn deciding_setting_is_named_beside_the_fault() {
 fn cure_has_the_rule_and_tolerates_the_faults() {
     let cure = |spec, id| {
         factors(spec, id).into_iter().find_map(|(change, text)| match change {
-            Change::SwitchVariant(variant) => Some((variant, text.contains("has the rule"))),
+            CounterfactualEdit::SwitchVariant(variant) => Some((variant, text.contains("has the rule"))),
             _ => None,
         })
     };

@@ -6,11 +6,11 @@ use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export::{AnimationOptions, SHIVIZ_EXPRESSION};
-use faultscope_framework::render::spacetime::{MessageOutcome, Window};
+use faultscope_framework::render::spacetime::{MessageOutcome, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::import;
 use faultscope_framework::run::session::Session;
-use faultscope_framework::run::span::Span;
+use faultscope_framework::run::step_range::StepRange;
 use faultscope_scene::{HitTarget, Layer, Shape, Theme, out_of_view, overlaps};
 use faultscope_sim::{RunSpec, StepKind};
 use faultscope_testing::by_tier;
@@ -112,7 +112,8 @@ fn check_shiviz(events: &[(String, String, VectorClock)]) -> Result<(), String> 
 fn shiviz_export_parses_and_validates(lab: &'static Lab) {
     for session in sessions(lab, 5) {
         let run = session.spec_without_cursor();
-        let halves = [Span::from(session.len()), Span { first: session.len() / 2, last: session.len() }];
+        let halves =
+            [StepRange::from(session.len()), StepRange { first: session.len() / 2, last: session.len() }];
         for span in halves {
             let text = capture_output(|out| export::shiviz(&session, span, Lang::En, out));
             let events = parse_shiviz_log(&text);
@@ -190,12 +191,12 @@ fn run_file_round_trips(lab: &'static Lab) {
 // The space-time diagram.
 
 /// Returns windows at the start, middle and end of a run. The first has only a few steps.
-fn windows(session: &Session) -> [Window; 3] {
+fn windows(session: &Session) -> [TimeWindow; 3] {
     let end_us = session.end_us();
     [
-        Window { from_us: 0, until_us: 60_000 },
-        Window { from_us: end_us / 3, until_us: end_us / 3 + 300_000 },
-        Window { from_us: end_us.saturating_sub(500_000), until_us: end_us },
+        TimeWindow { from_us: 0, until_us: 60_000 },
+        TimeWindow { from_us: end_us / 3, until_us: end_us / 3 + 300_000 },
+        TimeWindow { from_us: end_us.saturating_sub(500_000), until_us: end_us },
     ]
 }
 
@@ -244,7 +245,7 @@ fn every_message_has_arrow_from_send_to_arrival(lab: &'static Lab) {
                 let is_name = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content == name);
                 assert!(scene.marks().any(|mark| is_name(&mark.shape)), "no lane is named {name}");
             }
-            let span = Span::from_times(&session, window.from_us, window.until_us);
+            let span = StepRange::from_times(&session, window.from_us, window.until_us);
             let run = session.spec_without_cursor();
             session.run().replay(span.first, span.last, |_, step| {
                 let Some(id) =
@@ -310,11 +311,11 @@ fn lanes_have_no_gaps(lab: &'static Lab) {
 
 fn oversized_window_error_reports_what_fits(lab: &'static Lab) {
     for session in sessions(lab, 5).filter(|session| session.len() > spacetime::MAX_STEPS) {
-        let window = Window { from_us: 0, until_us: session.end_us() };
+        let window = TimeWindow { from_us: 0, until_us: session.end_us() };
         let error = spacetime::chart(&session, window, Lang::En)
             .expect_err("the window should exceed the step limit");
         let until_us = error.fits_until_us.saturating_sub(1);
-        assert!(spacetime::chart(&session, Window { until_us, ..window }, Lang::En).is_ok());
+        assert!(spacetime::chart(&session, TimeWindow { until_us, ..window }, Lang::En).is_ok());
         assert!(error.message(Lang::En).contains("4000"));
     }
 }
@@ -322,7 +323,7 @@ fn oversized_window_error_reports_what_fits(lab: &'static Lab) {
 // Happens-before.
 
 /// Computes each step's causal past as the transitive closure of program order and messages.
-fn causal_pasts(session: &Session, span: Span) -> BTreeMap<u64, BTreeSet<u64>> {
+fn causal_pasts(session: &Session, span: StepRange) -> BTreeMap<u64, BTreeSet<u64>> {
     let mut pasts: BTreeMap<u64, BTreeSet<u64>> = BTreeMap::new();
     let mut last_of_node = BTreeMap::new();
     let mut sender_of: BTreeMap<u64, u64> = BTreeMap::new();
@@ -351,8 +352,8 @@ fn cones_are_the_closure_of_program_order_and_messages(lab: &'static Lab) {
     let mut past_steps = 0;
     for session in sessions(lab, 7) {
         let from_us = session.end_us() / 2;
-        let window = Window { from_us, until_us: from_us + 100_000 };
-        let span = Span::from_times(&session, window.from_us, window.until_us);
+        let window = TimeWindow { from_us, until_us: from_us + 100_000 };
+        let span = StepRange::from_times(&session, window.from_us, window.until_us);
         let pasts = causal_pasts(&session, span);
         for (step, past) in pasts.iter().step_by(by_tier(10, 1, 1)) {
             let cone = spacetime::cone(&session, *step, window);
@@ -386,7 +387,7 @@ fn animation_has_expected_frames_and_size(lab: &'static Lab) {
         let frame = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
         let options = AnimationOptions {
             frames: 24,
-            ..AnimationOptions::new(Window { from_us: 100_000, until_us: 250_000 })
+            ..AnimationOptions::new(TimeWindow { from_us: 100_000, until_us: 250_000 })
         };
         let text = export::animation(&session, &options, &frame, Theme::Light)
             .expect("the animation should be within the size limit");
@@ -415,15 +416,15 @@ fn animation_has_expected_frames_and_size(lab: &'static Lab) {
 
 fn event_span_export_is_slice_of_full_export(lab: &'static Lab) {
     for session in sessions(lab, 3) {
-        let lines = |span: Span| -> Vec<Value> {
+        let lines = |span: StepRange| -> Vec<Value> {
             let text = capture_output(|out| export::events(&session, span, out));
             text.lines()
                 .skip(1)
                 .map(|line| serde_json::from_str(line).expect("each line should be JSON"))
                 .collect()
         };
-        let whole = lines(Span::from(session.len()));
+        let whole = lines(StepRange::from(session.len()));
         let (first, last) = (session.len() / 3, session.len() / 2);
-        assert_eq!(lines(Span { first, last }), whole[first as usize - 1..last as usize]);
+        assert_eq!(lines(StepRange { first, last }), whole[first as usize - 1..last as usize]);
     }
 }

@@ -1,11 +1,11 @@
 //! Tests that random faults expose every naive variant, keep to the assumptions and outlast timeouts.
 
-use faultscope_framework::analysis::check::{Faults, Trial};
-use faultscope_framework::lab::builder::{build_config, nemesis};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
-use faultscope_sim::{Action, FaultKind, Links, MAX_TIME_US};
+use faultscope_sim::{Action, FaultKind, LinkSelector, MAX_TIME_US};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
@@ -21,7 +21,7 @@ pub(super) const CHECKS: &[Check] = &[
 fn mixed_faults_expose_naive_variants(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness != Correctness::Correct) {
         let is_exposed = (0..400).any(|seed| {
-            let mixed = Trial { faults: Faults::Mixed(seed), ..trial(lab, variant, seed, 20_000_000) };
+            let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 20_000_000) };
             mixed.with_settling_time().evaluate().violations().next().is_some()
         });
         assert!(is_exposed, "{} survives 400 seeds", qualified_name(lab, variant));
@@ -32,7 +32,7 @@ fn mixed_faults_expose_naive_variants(lab: &'static Lab) {
 fn mixed_faults_keep_to_the_assumptions(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         for seed in 1..by_tier(4, 4, 40) {
-            let mixed = Trial { faults: Faults::Mixed(seed), ..trial(lab, variant, seed, 4_000_000) };
+            let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 4_000_000) };
             let mixed = mixed.with_settling_time();
             let outside = mixed.violated_assumptions().expect("the actions should be valid");
             assert_eq!(outside, [], "{}", mixed.spec());
@@ -72,7 +72,7 @@ fn some_random_faults_outlast_every_timeout() {
                         max_pause_us = max_pause_us.max(resumed_us - at_us);
                         *(if resumed_us - at_us > MAX_SHORT_FAULT_US { &mut long } else { &mut short }) += 1;
                     }
-                    Action::Latency { links: Links::One { .. }, latency } => {
+                    Action::Latency { links: LinkSelector::One { .. }, latency } => {
                         max_delay_us = max_delay_us.max(latency.range_us.start);
                     }
                     _ => {}

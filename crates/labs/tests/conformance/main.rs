@@ -27,7 +27,7 @@ mod translations;
 
 use std::process::ExitCode;
 
-use faultscope_framework::analysis::check::{Faults, Trial};
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_labs::LABS;
@@ -79,7 +79,7 @@ fn is_reference(lab: &Lab) -> bool {
 /// Returns a trial with default settings that uses `seed` for both the run and its faults.
 fn trial(lab: &'static Lab, variant: &'static dyn Variant, seed: u64, until_us: u64) -> Trial {
     let settings = Settings::defaults(&variant.settings());
-    Trial { lab, variant, settings, seed, faults: Faults::Random(seed), until_us }
+    Trial { lab, variant, settings, seed, faults: FaultPlan::Random(seed), until_us }
 }
 
 /// Returns `lab:variant`, for use in messages.

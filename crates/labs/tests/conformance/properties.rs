@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::check::{Faults, Trial, TrialResult};
+use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{challenge, verdict};
-use faultscope_framework::lab::builder::build_config;
+use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
@@ -72,7 +72,7 @@ fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
         let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
         for loss_ppm in [10_000, 300_000, 1_000_000] {
             let mut trial =
-                Trial { faults: Faults::None, ..trial(lab, variant, 1, by_tier(5, 30, 30) * 1_000_000) };
+                Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(5, 30, 30) * 1_000_000) };
             trial.settings.set("loss_ppm", SettingValue::Number(loss_ppm));
             let result = trial.evaluate();
             for outcome in result
@@ -178,7 +178,7 @@ fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
         }
-        let fault_free = Trial { faults: Faults::None, ..trial(lab, variant, 1, 60_000_000) };
+        let fault_free = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 60_000_000) };
         let result = fault_free.evaluate();
         let name = qualified_name(lab, variant);
         let [ok, fail, info] = result.replies;

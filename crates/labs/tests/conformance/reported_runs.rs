@@ -118,12 +118,12 @@ fn summary_reports_the_damage() {
         session.advance(seconds * 1_000_000, 1_000_000);
         export::summary(&session, u64::MAX)
     };
-    let figure = |summary: &export::Summary, id: &str| {
+    let figure = |summary: &export::RunSummary, id: &str| {
         let figure =
             summary.impact.iter().find(|figure| figure.id == id).expect("the figure should be reported");
         (figure.count, figure.total)
     };
-    let is_satisfied = |summary: &export::Summary, id: &str| {
+    let is_satisfied = |summary: &export::RunSummary, id: &str| {
         summary.verdicts.iter().any(|result| result.id == id && result.verdict.is_satisfied())
     };
 

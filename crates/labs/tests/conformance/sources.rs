@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::experiment::Series;
+use faultscope_framework::lab::experiment::TrialSeries;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::metrics::metric_values;
@@ -92,7 +92,7 @@ fn product_presets_open_and_have_measurements(lab: &'static Lab) {
         let experiment = lab.experiments.iter().find(|candidate| candidate.id == product.experiment_id);
         let experiment = experiment.unwrap_or_else(|| panic!("{name}: no {}", product.experiment_id));
         let all_series = (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines");
-        let is_measured = |series: &Series| {
+        let is_measured = |series: &TrialSeries| {
             series.name.contains(product_name)
                 && series.statistics.iter().any(|statistic| statistic.reference.is_some())
         };

@@ -8,7 +8,7 @@ use super::breaker::{Breaker, BreakerPosition};
 use super::message::{Message, Reply, Status, Timer};
 use super::note::Note;
 use super::selection::{Backend, FULL_WARMTH, pick};
-use super::{Balance, Checks, Fx, Params, Rule, Stable, start_incarnation};
+use super::{Balance, Fx, HealthChecking, Params, Rule, Stable, start_incarnation};
 
 /// The number of concurrent retries that is allowed regardless of load (Envoy's `min_retry_concurrency`).
 const MIN_CONCURRENT_RETRIES: usize = 3;
@@ -65,7 +65,9 @@ impl Balancer {
         let backends: Vec<Backend> =
             params.servers().enumerate().map(|(index, id)| Backend::new(id, weight(index))).collect();
         // Stagger the health checks.
-        for backend in backends.iter().filter(|_| matches!(params.checks, Checks::Active | Checks::Both)) {
+        for backend in
+            backends.iter().filter(|_| matches!(params.checks, HealthChecking::Active | HealthChecking::Both))
+        {
             let after_us = fx.delay_us("first check", 0..params.check_us);
             fx.set_timer(Timer::Check(backend.id), after_us);
         }
@@ -278,7 +280,9 @@ impl Balancer {
     fn record_request_outcome(&mut self, server: Option<NodeId>, succeeded: bool, fx: &mut Fx<'_>) {
         let params = fx.params();
         // As in nginx, `max_fails` is ignored when there is only one server.
-        if !matches!(params.checks, Checks::Passive | Checks::Both) || self.backends.len() == 1 {
+        if !matches!(params.checks, HealthChecking::Passive | HealthChecking::Both)
+            || self.backends.len() == 1
+        {
             return;
         }
         let none_ejected = self.backends.iter().all(|backend| !backend.is_ejected);

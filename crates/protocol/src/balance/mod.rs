@@ -1,6 +1,6 @@
 //! Load balancing: a balancer forwards each client request to one of several interchangeable servers.
 //!
-//! An [`Algorithm`] selects the server. [`Checks`] determine how unhealthy servers are excluded: by periodic
+//! An [`Algorithm`] selects the server. [`HealthChecking`] determine how unhealthy servers are excluded: by periodic
 //! probes (active), by counting failed requests (passive), or by polling a service registry in which each
 //! server holds a lease. A request that times out is retried on another server, subject to a retry budget.
 //! An optional circuit [`Breaker`] rejects all requests for a while once too many fail.
@@ -88,7 +88,7 @@ pub enum Algorithm {
 /// The health-checking strategy of a balancer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Checks {
+pub enum HealthChecking {
     /// Probes each server periodically.
     #[default]
     Active,
@@ -108,7 +108,7 @@ pub struct Params {
     /// The server selection algorithm.
     pub algorithm: Algorithm,
     /// The health-checking strategy.
-    pub checks: Checks,
+    pub checks: HealthChecking,
     /// The disabled rules.
     pub without: DisabledRules,
     /// The number of balancers. They have the lowest node ids.
@@ -173,7 +173,7 @@ impl Default for Params {
     fn default() -> Self {
         Self {
             algorithm: Algorithm::RoundRobin,
-            checks: Checks::Active,
+            checks: HealthChecking::Active,
             without: DisabledRules(0),
             balancers: 1,
             servers: 3,
@@ -219,7 +219,7 @@ impl Params {
 
     /// Returns the id of the service registry, if there is one. It follows the balancers.
     pub fn registry(&self) -> Option<NodeId> {
-        (self.checks == Checks::Registry).then(|| NodeId::server(self.balancers + 1))
+        (self.checks == HealthChecking::Registry).then(|| NodeId::server(self.balancers + 1))
     }
 
     /// Returns the ids of the servers in ascending order.

@@ -124,14 +124,14 @@ fn checks_mark_a_server_down_and_up() {
 
 #[test]
 fn timed_out_request_is_retried_on_another_server() {
-    let mut cluster = new_cluster(Params { checks: Checks::None, ..Params::default() }, 1);
+    let mut cluster = new_cluster(Params { checks: HealthChecking::None, ..Params::default() }, 1);
     cluster.crash(n(2));
     let op = cluster.get(false);
     cluster.advance_by(300_000);
     assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
     assert_eq!(cluster.count_notes("retried"), 1);
     let without = DisabledRules(1 << Rule::Redispatch as u64);
-    let mut cluster = new_cluster(Params { checks: Checks::None, without, ..Params::default() }, 1);
+    let mut cluster = new_cluster(Params { checks: HealthChecking::None, without, ..Params::default() }, 1);
     cluster.crash(n(2));
     let op = cluster.get(false);
     cluster.advance_by(500_000);
@@ -145,8 +145,13 @@ fn timed_out_request_is_retried_on_another_server() {
 #[test]
 fn ejection_limit_keeps_servers_available() {
     let slow = |without| {
-        let params =
-            Params { checks: Checks::Passive, max_fails: 1, retries: 2, without, ..Params::default() };
+        let params = Params {
+            checks: HealthChecking::Passive,
+            max_fails: 1,
+            retries: 2,
+            without,
+            ..Params::default()
+        };
         let mut cluster = new_cluster(params, 1);
         cluster.get(true);
         cluster.advance_by(700_000);
@@ -161,7 +166,7 @@ fn ejection_limit_keeps_servers_available() {
 
 #[test]
 fn retry_budget_limits_concurrent_retries() {
-    let params = Params { checks: Checks::None, ..Params::default() };
+    let params = Params { checks: HealthChecking::None, ..Params::default() };
     let mut cluster = new_cluster(params, 1);
     (2..=4).for_each(|number| cluster.crash(n(number)));
     for _ in 0..20 {
@@ -215,7 +220,8 @@ fn connect_only_check_misses_hang_until_backlog_fills() {
 /// A dead server costs only the connect timeout, while a live one may take longer to respond.
 #[test]
 fn connect_timeout_applies_only_until_accepted() {
-    let params = Params { checks: Checks::None, connect_us: 10_000, service_us: 50_000, ..Params::default() };
+    let params =
+        Params { checks: HealthChecking::None, connect_us: 10_000, service_us: 50_000, ..Params::default() };
     let mut cluster = new_cluster(params, 1);
     cluster.crash(n(2));
     let ops: Vec<u64> = (0..3).map(|_| cluster.get(false)).collect();
@@ -226,7 +232,7 @@ fn connect_timeout_applies_only_until_accepted() {
 
 #[test]
 fn expired_lease_marks_server_down() {
-    let mut cluster = new_cluster(Params { checks: Checks::Registry, ..Params::default() }, 1);
+    let mut cluster = new_cluster(Params { checks: HealthChecking::Registry, ..Params::default() }, 1);
     cluster.advance_by(1_000_000);
     cluster.crash(n(4));
     cluster.advance_by(1_000_000);
@@ -267,7 +273,8 @@ fn requests_complete_once_under_random_faults() {
         (1, ChaosStep::Pause),
         (6, ChaosStep::SubmitCommand),
     ];
-    let checks = [Checks::Active, Checks::Passive, Checks::Both, Checks::Registry];
+    let checks =
+        [HealthChecking::Active, HealthChecking::Passive, HealthChecking::Both, HealthChecking::Registry];
     for (seed, checks) in (0..60).zip(checks.into_iter().cycle()) {
         let mut cluster = new_cluster(Params { checks, balancers: 2, ..Params::default() }, 2);
         cluster.rng = TestRng(seed);

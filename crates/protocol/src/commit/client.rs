@@ -5,9 +5,9 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::disk::{ClientDisk, Stable};
 use super::message::{BadTransfer, Command, Decision, Message, Reply, Timer, TransactionId, TransferPart};
 use super::note::Note;
+use super::stable_storage::{ClientDisk, Stable};
 use super::{BeginsAt, Fx, coordinator_id, participant_ids};
 
 /// Serial numbers reserved per disk write. A crash skips at most this many.

@@ -5,12 +5,12 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::disk::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
-use super::message::{Change, Decision, Message, Reply, Timer, TransactionId, TransferPart, Vote};
-use super::note::{Cause, Note};
+use super::message::{AccountChange, Decision, Message, Reply, Timer, TransactionId, TransferPart, Vote};
+use super::note::{DecisionReason, Note};
 use super::participant::{State, shares_participant_list};
 use super::paxos::{AcceptorSlot, ProposerState};
-use super::termination::{Report, commit_message};
+use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
+use super::termination::{InquiryResponse, commit_message};
 use super::{BeginsAt, COORDINATOR, Fx, Rule, Variant, count_u32, participant_ids};
 
 /// The state of the coordinator, or of any acceptor in Paxos Commit.
@@ -56,7 +56,7 @@ pub struct CoordinatorTransaction {
     /// Nodes that have acknowledged the current phase: COMMIT, PreCommit in 3PC, or ABORT in Paxos Commit.
     pub acks: VecSet<NodeId>,
     /// 3PC: reports that a recovering coordinator has received from undecided participants.
-    pub reports: VecMap<NodeId, Report>,
+    pub reports: VecMap<NodeId, InquiryResponse>,
     /// Paxos Commit: the original coordinator, if this node took over from it. It must also learn the
     /// outcome.
     #[serde(rename = "absent")]
@@ -178,7 +178,7 @@ impl Coordinator {
                 _ => self.answer_inquiry(from, transaction, fx),
             },
             Message::StateReport { transaction, state, recovered } => {
-                self.on_report(from, transaction, Report { state, recovered }, fx);
+                self.on_report(from, transaction, InquiryResponse { state, recovered }, fx);
             }
             Message::DoCommit { transaction } | Message::Commit { transaction } => {
                 self.adopt_decision(from, transaction, Decision::Commit, fx);
@@ -277,7 +277,7 @@ impl Coordinator {
                         Variant::ThreePhase if fx.params().is_enabled(Rule::PreCommit) => {
                             self.pre_commit(transaction, fx);
                         }
-                        _ => self.commit(transaction, Cause::AllYes, fx),
+                        _ => self.commit(transaction, DecisionReason::AllYes, fx),
                     }
                 }
             }
@@ -293,7 +293,7 @@ impl Coordinator {
         if let Some(vote) = txn.votes.get_mut(&from) {
             *vote = Some(Vote::No);
             if fx.params().is_enabled(Rule::AbortOnNo) {
-                self.abort(transaction, Cause::VotedNo(from), fx);
+                self.abort(transaction, DecisionReason::VotedNo(from), fx);
             }
         }
     }
@@ -302,7 +302,7 @@ impl Coordinator {
         let phase = self.transactions.get(&transaction).map(|txn| txn.phase);
         if phase == Some(Phase::PreCommitting) {
             // Participants that have not acknowledged are assumed down and will inquire on restart.
-            return self.commit(transaction, Cause::AllReady, fx);
+            return self.commit(transaction, DecisionReason::AllReady, fx);
         }
         if phase != Some(Phase::Collecting) {
             return;
@@ -310,9 +310,11 @@ impl Coordinator {
         match fx.params().variant {
             Variant::PaxosCommit => self.begin_ballot(transaction, fx),
             _ if !fx.params().is_enabled(Rule::CommitOnAllYes) => {
-                self.commit(transaction, Cause::Silence, fx);
+                self.commit(transaction, DecisionReason::Silence, fx);
             }
-            _ if fx.params().is_enabled(Rule::VoteTimeout) => self.abort(transaction, Cause::VoteTimeout, fx),
+            _ if fx.params().is_enabled(Rule::VoteTimeout) => {
+                self.abort(transaction, DecisionReason::VoteTimeout, fx)
+            }
             _ => {}
         }
     }
@@ -330,7 +332,7 @@ impl Coordinator {
     }
 
     /// Forces the commit record, then notifies the participants and the client.
-    fn commit(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
+    fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = Phase::Committing;
         txn.acks.clear();
@@ -346,7 +348,7 @@ impl Coordinator {
     /// Decides ABORT and notifies the client and all participants that did not vote NO.
     ///
     /// Only 3PC logs the abort, because there participants may decide without the coordinator.
-    fn abort(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
+    fn abort(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = Phase::Aborted;
         fx.cancel_timer(Timer::Votes(transaction));
@@ -468,7 +470,7 @@ impl Coordinator {
             fx.send(participant, Message::PreCommit { transaction });
         }
         if !fx.params().is_enabled(Rule::CommitOnAcks) {
-            return self.commit(transaction, Cause::AllReady, fx);
+            return self.commit(transaction, DecisionReason::AllReady, fx);
         }
         fx.set_timer(Timer::Votes(transaction), fx.params().vote_timeout_us);
     }
@@ -480,7 +482,7 @@ impl Coordinator {
         }
         txn.acks.insert(from);
         if txn.missing_acks().next().is_none() {
-            self.commit(transaction, Cause::AllReady, fx);
+            self.commit(transaction, DecisionReason::AllReady, fx);
         }
     }
 
@@ -510,7 +512,13 @@ impl Coordinator {
 
     /// Handles total failure. If every participant has crashed, none can be the backup, so the coordinator
     /// decides once all have reported that they are undecided.
-    fn on_report(&mut self, from: NodeId, transaction: TransactionId, report: Report, fx: &mut Fx<'_>) {
+    fn on_report(
+        &mut self,
+        from: NodeId,
+        transaction: TransactionId,
+        report: InquiryResponse,
+        fx: &mut Fx<'_>,
+    ) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::Recovering || !txn.votes.contains_key(&from) {
             return;
@@ -524,7 +532,7 @@ impl Coordinator {
         if txn.reports.values().any(|report| report.state == State::PreCommitted) {
             self.pre_commit(transaction, fx);
         } else {
-            self.abort(transaction, Cause::Backup, fx);
+            self.abort(transaction, DecisionReason::Backup, fx);
         }
     }
 
@@ -545,8 +553,8 @@ impl Coordinator {
         }
         fx.cancel_timer(Timer::Inquire(transaction));
         match decision {
-            Decision::Commit => self.commit(transaction, Cause::Peer(from), fx),
-            Decision::Abort => self.abort(transaction, Cause::Peer(from), fx),
+            Decision::Commit => self.commit(transaction, DecisionReason::Peer(from), fx),
+            Decision::Abort => self.abort(transaction, DecisionReason::Peer(from), fx),
         }
     }
 
@@ -622,10 +630,10 @@ fn replay_log(disk: &CoordinatorDisk) -> VecMap<TransactionId, CoordinatorTransa
     transactions
 }
 
-fn changes_by_participant(parts: &[TransferPart]) -> VecMap<NodeId, Vec<Change>> {
-    let mut changes: VecMap<NodeId, Vec<Change>> = VecMap::new();
+fn changes_by_participant(parts: &[TransferPart]) -> VecMap<NodeId, Vec<AccountChange>> {
+    let mut changes: VecMap<NodeId, Vec<AccountChange>> = VecMap::new();
     for &TransferPart { participant, account, amount } in parts {
-        changes.entry(participant).or_default().push(Change { account, amount });
+        changes.entry(participant).or_default().push(AccountChange { account, amount });
     }
     changes
 }
@@ -634,7 +642,7 @@ fn changes_by_participant(parts: &[TransferPart]) -> VecMap<NodeId, Vec<Change>>
 fn vote_request(
     transaction: TransactionId,
     open_from: u32,
-    changes: Vec<Change>,
+    changes: Vec<AccountChange>,
     participants: &VecSet<NodeId>,
     fx: &Fx<'_>,
 ) -> Message {

@@ -80,7 +80,7 @@ pub type Accepted = VecMap<NodeId, (Ballot, Vote)>;
 /// The reason for a NO vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Refusal {
+pub enum NoVoteReason {
     /// An account is locked by another transaction.
     LockConflict,
     /// The balance does not cover the debit.
@@ -97,7 +97,7 @@ pub enum Refusal {
 
 /// A debit or a credit of one account at one participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Change {
+pub struct AccountChange {
     /// The account's number at its participant, from 1.
     pub account: u32,
     /// The amount added to the balance; negative for a debit.
@@ -136,7 +136,7 @@ pub enum Message {
         /// The client's lowest open serial number. A PREPARE below it is stale.
         open_from: u32,
         /// The changes to apply at the receiver.
-        changes: Vec<Change>,
+        changes: Vec<AccountChange>,
         /// All participants; empty in plain 2PC.
         participants: VecSet<NodeId>,
     },
@@ -150,7 +150,7 @@ pub enum Message {
         /// The transaction voted on.
         transaction: TransactionId,
         /// The reason for the vote.
-        refusal: Refusal,
+        refusal: NoVoteReason,
     },
     /// Coordinator to participant: the decision is COMMIT.
     Commit {
@@ -191,7 +191,7 @@ pub enum Message {
         /// The client's lowest open serial number.
         open_from: u32,
         /// The changes to apply at the receiver.
-        changes: Vec<Change>,
+        changes: Vec<AccountChange>,
         /// All participants.
         participants: VecSet<NodeId>,
     },
@@ -332,7 +332,7 @@ impl faultscope_core::Message for Message {
 
 /// The cost of one transaction, excluding the client's BEGIN and the response to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Cost {
+pub struct TransactionCost {
     /// Messages between servers, including retries and inquiries but not acknowledgements.
     pub messages: u32,
     /// Acknowledgements, which some cost models exclude.
@@ -341,7 +341,7 @@ pub struct Cost {
     pub forced_writes: u32,
 }
 
-impl Cost {
+impl TransactionCost {
     /// Returns the cost of a failure-free commit with N participants and a separate coordinator: 3N messages,
     /// N acknowledgements and 2N + 1 forced writes.
     pub const fn for_commit(participants: u32) -> Self {

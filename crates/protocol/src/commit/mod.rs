@@ -51,36 +51,36 @@
 //! # Cost
 //!
 //! With `N` participants, not counting the coordinator or the client, a failure-free commit costs 3N messages
-//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes; see [`Cost::for_commit`]. This excludes the
+//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes; see [`TransactionCost::for_commit`]. This excludes the
 //! client's BEGIN, the response to it, and writes forced at boot.
 
 mod client;
 mod coordinator;
-mod disk;
 mod message;
 mod note;
 mod participant;
 mod paxos;
+mod stable_storage;
 mod termination;
 #[cfg(test)]
 mod tests;
 
 pub use client::{Client, OpenTransfer};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
-pub use disk::{
-    ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
-    TransactionSet,
-};
 use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{
-    Accepted, BadTransfer, Ballot, Change, Command, Cost, Decision, Message, Refusal, Reply, Timer,
-    TransactionId, TransferPart, Vote,
+    Accepted, AccountChange, BadTransfer, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
+    TransactionCost, TransactionId, TransferPart, Vote,
 };
-pub use note::{Cause, Note};
+pub use note::{DecisionReason, Note};
 pub use participant::{Participant, ParticipantTransaction, State};
 pub use paxos::{AcceptorSlot, ProposerState};
 use serde::Serialize;
-pub use termination::{Report, Termination};
+pub use stable_storage::{
+    ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
+    TransactionSet,
+};
+pub use termination::{InquiryResponse, Termination};
 
 /// The [`NodeConfig::role`] of the coordinator, which is always the first server.
 pub const COORDINATOR: u8 = 1;

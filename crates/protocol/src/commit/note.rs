@@ -3,12 +3,12 @@
 use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::{Ballot, Decision, Refusal, TransactionId};
+use super::{Ballot, Decision, NoVoteReason, TransactionId};
 
 /// The reason for a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Cause {
+pub enum DecisionReason {
     /// Coordinator: all voted YES.
     AllYes,
     /// Coordinator: this participant voted NO.
@@ -58,7 +58,7 @@ pub enum Note {
         /// The transaction voted on.
         transaction: TransactionId,
         /// The reason for the vote.
-        refusal: Refusal,
+        refusal: NoVoteReason,
     },
     /// A participant ignored a PREPARE below the client's low-water mark.
     StalePrepare {
@@ -72,7 +72,7 @@ pub enum Note {
         /// The outcome at this node.
         decision: Decision,
         /// The reason for the decision.
-        cause: Cause,
+        cause: DecisionReason,
     },
     /// A participant released a transaction's locks.
     ReleasedLocks {
@@ -220,7 +220,7 @@ impl faultscope_core::Note for Note {
             Self::Began { .. } => &["begin"],
             Self::StaleBegin { .. } => &["begin-once"],
             Self::VotedYes { .. } => &["vote-yes"],
-            Self::VotedNo { refusal: Refusal::AskedByPeer, .. } => &["abort-before-vote"],
+            Self::VotedNo { refusal: NoVoteReason::AskedByPeer, .. } => &["abort-before-vote"],
             Self::VotedNo { .. } => &["vote-no"],
             Self::StalePrepare { .. } => &["stale-prepare"],
             Self::Decided { decision, cause, .. } => decision_rule(*decision, *cause),
@@ -248,19 +248,19 @@ impl faultscope_core::Note for Note {
     }
 }
 
-fn decision_rule(decision: Decision, cause: Cause) -> &'static [&'static str] {
+fn decision_rule(decision: Decision, cause: DecisionReason) -> &'static [&'static str] {
     match (cause, decision) {
-        (Cause::AllYes, _) => &["commit-on-all-yes", "force-commit"],
-        (Cause::VotedNo(_), _) => &["abort-on-no"],
-        (Cause::VoteTimeout, _) => &["vote-timeout"],
-        (Cause::Silence, _) => &["silence-is-consent"],
-        (Cause::OwnNo, _) => &["vote-no"],
-        (Cause::Peer(_), _) => &["peer-decides"],
-        (Cause::AllReady, _) => &["commit-on-acks", "force-commit"],
-        (Cause::Backup, _) => &["backup-decides"],
-        (Cause::Chosen, _) => &["chosen"],
-        (Cause::Told, Decision::Commit) => &["obey-commit"],
-        (Cause::Told, Decision::Abort) => &["obey-abort"],
-        (Cause::Heuristic, _) => &["heuristic-abort"],
+        (DecisionReason::AllYes, _) => &["commit-on-all-yes", "force-commit"],
+        (DecisionReason::VotedNo(_), _) => &["abort-on-no"],
+        (DecisionReason::VoteTimeout, _) => &["vote-timeout"],
+        (DecisionReason::Silence, _) => &["silence-is-consent"],
+        (DecisionReason::OwnNo, _) => &["vote-no"],
+        (DecisionReason::Peer(_), _) => &["peer-decides"],
+        (DecisionReason::AllReady, _) => &["commit-on-acks", "force-commit"],
+        (DecisionReason::Backup, _) => &["backup-decides"],
+        (DecisionReason::Chosen, _) => &["chosen"],
+        (DecisionReason::Told, Decision::Commit) => &["obey-commit"],
+        (DecisionReason::Told, Decision::Abort) => &["obey-abort"],
+        (DecisionReason::Heuristic, _) => &["heuristic-abort"],
     }
 }

@@ -4,11 +4,11 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::disk::{ParticipantDisk, ParticipantRecord, Stable};
 use super::message::{
-    Ballot, Change, Command, Decision, Message, Refusal, Reply, Timer, TransactionId, Vote,
+    AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer, TransactionId, Vote,
 };
-use super::note::{Cause, Note};
+use super::note::{DecisionReason, Note};
+use super::stable_storage::{ParticipantDisk, ParticipantRecord, Stable};
 use super::termination::Termination;
 use super::{Fx, Params, Rule, Variant, acceptor_ids, coordinator_id};
 
@@ -63,7 +63,7 @@ pub struct ParticipantTransaction {
     /// All participants; empty in plain 2PC.
     pub participants: VecSet<NodeId>,
     /// The changes to apply on COMMIT; empty once decided.
-    pub changes: Vec<Change>,
+    pub changes: Vec<AccountChange>,
     /// Number of timeout-driven inquiries in this incarnation. Except in 3PC, multiplying it by
     /// [`Params::inquiry_us`] gives the time spent waiting up to the last inquiry.
     #[serde(rename = "asked")]
@@ -167,7 +167,7 @@ impl Participant {
             // This node may have voted YES before receiving ABORT, so NO could be a second value in ballot 0.
             Some(State::Aborted) if fx.params().variant == Variant::PaxosCommit => {}
             Some(State::Aborted) => {
-                fx.send(coordinator, Message::No { transaction, refusal: Refusal::AlreadyAborted });
+                fx.send(coordinator, Message::No { transaction, refusal: NoVoteReason::AlreadyAborted });
             }
             None if self.is_closed(transaction) && fx.params().is_enabled(Rule::StalePrepare) => {
                 fx.note(Note::StalePrepare { transaction });
@@ -199,8 +199,9 @@ impl Participant {
             }
             None => {
                 let local_parts = parts.iter().filter(|part| part.participant == fx.id());
-                let changes =
-                    local_parts.map(|part| Change { account: part.account, amount: part.amount }).collect();
+                let changes = local_parts
+                    .map(|part| AccountChange { account: part.account, amount: part.amount })
+                    .collect();
                 let ids = parts.iter().map(|part| part.participant);
                 let participants =
                     if shares_participant_list(fx.params().variant) { ids.collect() } else { VecSet::new() };
@@ -233,7 +234,7 @@ impl Participant {
 
     fn vote(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
         if std::mem::take(&mut self.refuse_next) {
-            self.vote_no(transaction, Refusal::Asked, fx);
+            self.vote_no(transaction, NoVoteReason::Asked, fx);
         } else {
             self.vote_yes(transaction, fx);
         }
@@ -285,12 +286,12 @@ impl Participant {
 
     /// Votes NO and aborts. The record is forced so that a duplicate PREPARE after a crash cannot obtain a
     /// YES.
-    pub(super) fn vote_no(&mut self, transaction: TransactionId, refusal: Refusal, fx: &mut Fx<'_>) {
+    pub(super) fn vote_no(&mut self, transaction: TransactionId, refusal: NoVoteReason, fx: &mut Fx<'_>) {
         let Some(txn) = self.transactions.get(&transaction).cloned() else { return };
-        let released = self.discard_changes(transaction, Cause::OwnNo);
+        let released = self.discard_changes(transaction, DecisionReason::OwnNo);
         fx.persist(Stable::Participant(self.disk.clone()), fx.params().is_enabled(Rule::VoteNo));
         fx.note(Note::VotedNo { transaction, refusal });
-        note_decision(transaction, Decision::Abort, Cause::OwnNo, released, fx);
+        note_decision(transaction, Decision::Abort, DecisionReason::OwnNo, released, fx);
         fx.cancel_timer(Timer::Work(transaction));
         match fx.params().variant {
             // No other server knows of the transaction.
@@ -319,7 +320,7 @@ impl Participant {
         acknowledge(from, transaction, fx);
     }
 
-    pub(super) fn commit(&mut self, transaction: TransactionId, cause: Cause, fx: &mut Fx<'_>) {
+    pub(super) fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
         let released = self.apply_changes(transaction, fx.params());
         fx.cancel_timer(Timer::Inquire(transaction));
         fx.cancel_timer(Timer::Collect(transaction));
@@ -407,9 +408,9 @@ impl Participant {
 
     /// Aborts after voting YES. This is unsafe: the coordinator may have decided COMMIT.
     fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
-        let released = self.discard_changes(transaction, Cause::Heuristic);
+        let released = self.discard_changes(transaction, DecisionReason::Heuristic);
         self.persist_forced(fx);
-        note_decision(transaction, Decision::Abort, Cause::Heuristic, released, fx);
+        note_decision(transaction, Decision::Abort, DecisionReason::Heuristic, released, fx);
     }
 
     /// Reacquires the locks of in-doubt transactions and inquires about their outcome.
@@ -435,25 +436,25 @@ impl Participant {
     }
 
     /// Returns the reason `changes` cannot be applied, if any.
-    fn refusal_reason(&self, changes: &[Change], params: &Params) -> Option<Refusal> {
+    fn refusal_reason(&self, changes: &[AccountChange], params: &Params) -> Option<NoVoteReason> {
         let mut balances: VecMap<u32, i64> = VecMap::new();
         for change in changes {
             if self.locks.contains_key(&change.account) {
-                return Some(Refusal::LockConflict);
+                return Some(NoVoteReason::LockConflict);
             }
             let Some(stored) = self.balance(change.account, params) else {
-                return Some(Refusal::UnknownAccount);
+                return Some(NoVoteReason::UnknownAccount);
             };
             let balance = balances.entry(change.account).or_insert(stored);
             match balance.checked_add(change.amount) {
                 Some(changed) if changed >= 0 => *balance = changed,
-                _ => return Some(Refusal::InsufficientFunds),
+                _ => return Some(NoVoteReason::InsufficientFunds),
             }
         }
         None
     }
 
-    fn lock(&mut self, transaction: TransactionId, changes: &[Change], fx: &Fx<'_>) {
+    fn lock(&mut self, transaction: TransactionId, changes: &[AccountChange], fx: &Fx<'_>) {
         if fx.params().is_enabled(Rule::KeepLocks) {
             self.locks.extend(changes.iter().map(|change| (change.account, transaction)));
         }
@@ -482,14 +483,14 @@ impl Participant {
     }
 
     /// Aborts in memory, without persisting, and returns the unlocked accounts.
-    pub(super) fn discard_changes(&mut self, transaction: TransactionId, cause: Cause) -> Vec<u32> {
-        let heuristic = cause == Cause::Heuristic;
+    pub(super) fn discard_changes(&mut self, transaction: TransactionId, cause: DecisionReason) -> Vec<u32> {
+        let heuristic = cause == DecisionReason::Heuristic;
         if let Some(txn) = self.transactions.get_mut(&transaction) {
             txn.state = State::Aborted;
             txn.heuristic = heuristic;
             txn.changes.clear();
         }
-        let forced = !matches!(cause, Cause::Told | Cause::Peer(_));
+        let forced = !matches!(cause, DecisionReason::Told | DecisionReason::Peer(_));
         self.disk.log.append(ParticipantRecord::Aborted { transaction, forced, heuristic });
         self.unlock(transaction)
     }
@@ -523,7 +524,11 @@ impl Participant {
 }
 
 impl ParticipantTransaction {
-    pub(super) fn working(coordinator: NodeId, participants: VecSet<NodeId>, changes: Vec<Change>) -> Self {
+    pub(super) fn working(
+        coordinator: NodeId,
+        participants: VecSet<NodeId>,
+        changes: Vec<AccountChange>,
+    ) -> Self {
         Self {
             state: State::Working,
             coordinator,
@@ -554,10 +559,10 @@ pub(super) fn decision_timeout_us(params: &Params) -> u64 {
 
 /// Classifies the sender of a decision as coordinator or peer. Any Paxos Commit leader counts as the
 /// coordinator.
-fn decision_cause(from: NodeId, fx: &Fx<'_>) -> Cause {
+fn decision_cause(from: NodeId, fx: &Fx<'_>) -> DecisionReason {
     let is_peer =
         fx.params().variant != Variant::PaxosCommit && coordinator_id(fx.node_config()) != Some(from);
-    if is_peer { Cause::Peer(from) } else { Cause::Told }
+    if is_peer { DecisionReason::Peer(from) } else { DecisionReason::Told }
 }
 
 /// Acknowledges a durable COMMIT to the sending leader in Paxos Commit, and otherwise to the coordinator,
@@ -579,7 +584,7 @@ fn inquire(transaction: TransactionId, target: NodeId, txn: &ParticipantTransact
 pub(super) fn note_decision(
     transaction: TransactionId,
     decision: Decision,
-    cause: Cause,
+    cause: DecisionReason,
     released: Vec<u32>,
     fx: &mut Fx<'_>,
 ) {

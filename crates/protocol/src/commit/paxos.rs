@@ -19,9 +19,9 @@ use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
 use super::coordinator::{Coordinator, CoordinatorTransaction, Phase};
-use super::disk::{CoordinatorDisk, CoordinatorRecord, Stable};
 use super::message::{Accepted, Ballot, Decision, Message, Timer, TransactionId, Vote};
-use super::note::{Cause, Note};
+use super::note::{DecisionReason, Note};
+use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
 use super::{Fx, Rule, acceptor_ids, coordinator_id, count_u32};
 
 /// An acceptor's state for one transaction. A single promise covers all of its instances.
@@ -397,7 +397,7 @@ impl Coordinator {
         fx.cancel_timer(Timer::Votes(transaction));
         self.disk.log.append(CoordinatorRecord::Learned { transaction, participants, decision });
         fx.persist_lazily(Stable::Coordinator(self.disk.clone()));
-        fx.note(Note::Decided { transaction, decision, cause: Cause::Chosen });
+        fx.note(Note::Decided { transaction, decision, cause: DecisionReason::Chosen });
         match decision {
             Decision::Commit => self.send_commit(transaction, fx),
             Decision::Abort => self.send_abort(transaction, fx),

@@ -21,17 +21,17 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
-use super::disk::ParticipantRecord;
-use super::message::{Decision, Message, Refusal, Timer, TransactionId};
-use super::note::{Cause, Note};
+use super::message::{Decision, Message, NoVoteReason, Timer, TransactionId};
+use super::note::{DecisionReason, Note};
 use super::participant::{
     Participant, ParticipantTransaction, State, acknowledge, decision_timeout_us, note_decision,
 };
+use super::stable_storage::ParticipantRecord;
 use super::{Fx, Rule, Variant, coordinator_id, count_u32};
 
 /// An undecided node's response to an inquiry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Report {
+pub struct InquiryResponse {
     /// The transaction's state at that node.
     pub state: State,
     /// Whether that node has restarted during the transaction.
@@ -42,7 +42,7 @@ pub struct Report {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Termination {
     /// Responses to the latest inquiry from undecided nodes.
-    pub reports: VecMap<NodeId, Report>,
+    pub reports: VecMap<NodeId, InquiryResponse>,
     /// Whether this node has restarted since voting.
     pub recovered: bool,
     /// Whether this node is the backup and is pre-committing the others.
@@ -107,7 +107,7 @@ impl Participant {
 
     /// Aborts unilaterally, which is safe before voting and unblocks the requester.
     fn abort_before_vote(&mut self, requester: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
-        self.vote_no(transaction, Refusal::AskedByPeer, fx);
+        self.vote_no(transaction, NoVoteReason::AskedByPeer, fx);
         fx.send(requester, Message::Abort { transaction });
     }
 
@@ -123,7 +123,7 @@ impl Participant {
         if !txn.state.is_uncertain() {
             return;
         }
-        txn.termination.reports.insert(from, Report { state, recovered });
+        txn.termination.reports.insert(from, InquiryResponse { state, recovered });
         let peers = txn.participants.iter().filter(|&&peer| peer != fx.id());
         let all_answered = peers.into_iter().all(|peer| txn.termination.reports.contains_key(peer));
         if fx.params().variant == Variant::Cooperative && all_answered && !txn.blocked {
@@ -179,14 +179,14 @@ impl Participant {
         let recipients = txn.other_nodes(fx);
         match decision {
             Decision::Commit => {
-                self.commit(transaction, Cause::Backup, fx);
+                self.commit(transaction, DecisionReason::Backup, fx);
                 let coordinator = coordinator_id(fx.node_config()).unwrap_or(transaction.client);
                 acknowledge(coordinator, transaction, fx);
             }
             Decision::Abort => {
-                let released = self.discard_changes(transaction, Cause::Backup);
+                let released = self.discard_changes(transaction, DecisionReason::Backup);
                 self.persist_forced(fx);
-                note_decision(transaction, decision, Cause::Backup, released, fx);
+                note_decision(transaction, decision, DecisionReason::Backup, released, fx);
             }
         }
         for node in recipients {

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::tree::{Change, FiredWatch, Op, OpResult, SessionId, Watch, Zxid};
+use super::tree::{ClientOperation, FiredWatch, OpResult, SessionId, Watch, WatchedChange, Zxid};
 use super::{Coordination, Fx, Rule, Stable};
 
 /// The client's view of its session.
@@ -42,7 +42,7 @@ pub struct PendingRequest {
     /// The request's serial number.
     pub serial: u64,
     /// The requested operation.
-    pub op: Op,
+    pub op: ClientOperation,
 }
 
 /// A notification from the client library to its host.
@@ -66,7 +66,7 @@ pub enum Event {
         /// The watched path.
         path: String,
         /// The triggering change.
-        change: Change,
+        change: WatchedChange,
         /// A version of the state at or after the change.
         zxid: Zxid,
     },
@@ -134,7 +134,7 @@ impl Client {
     }
 
     /// Queues `op` and returns the serial number that will identify its result.
-    pub fn submit(&mut self, op: Op, fx: &mut Fx<'_>) -> u64 {
+    pub fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) -> u64 {
         self.serial += 1;
         self.queue.push_back(PendingRequest { serial: self.serial, op });
         if self.queue.len() == 1 {

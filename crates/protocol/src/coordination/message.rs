@@ -4,7 +4,7 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::tree::{Entry, FiredWatch, Op, OpResult, SessionId, State, Watch, Zxid};
+use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, SessionId, State, Watch, Zxid};
 
 /// A message between servers, or between a client and a server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
@@ -79,7 +79,7 @@ pub enum Message {
         /// The request's serial number, which increases with each new request.
         serial: u64,
         /// The requested operation.
-        op: Op,
+        op: ClientOperation,
         /// The highest zxid the client has observed.
         seen: Zxid,
         /// The client's active watches, by the serial number of the request that set them.

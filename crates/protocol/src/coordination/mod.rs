@@ -52,8 +52,8 @@ pub use note::Note;
 use serde::Serialize;
 pub use server::{Leader, PendingEntry, Role, Server};
 pub use tree::{
-    Change, Entry, FiredWatch, Guard, Op, OpError, OpResult, Session, SessionId, Stat, State, Watch,
-    WatchKind, Znode, Zxid,
+    ClientOperation, Entry, FiredWatch, OpError, OpResult, Precondition, Session, SessionId, Stat, State,
+    Watch, WatchKind, WatchedChange, Znode, Zxid,
 };
 
 rules! {

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::tree::{Change, SessionId, Zxid};
+use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -66,7 +66,7 @@ pub enum Note {
         /// The watched path.
         path: String,
         /// The triggering change.
-        change: Change,
+        change: WatchedChange,
         /// The zxid at which the watch fired.
         zxid: Zxid,
     },

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::tree::{Entry, FiredWatch, Op, OpResult, Session, SessionId, State, Watch, Zxid};
+use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, Session, SessionId, State, Watch, Zxid};
 use super::{Coordination, Fx, Rule, Stable};
 
 /// A server's role in the current epoch.
@@ -542,7 +542,7 @@ struct ClientRequest {
     client: NodeId,
     session: SessionId,
     serial: u64,
-    op: Op,
+    op: ClientOperation,
     seen: Zxid,
 }
 

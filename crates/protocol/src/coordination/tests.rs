@@ -47,7 +47,7 @@ impl Cluster {
         self.settle();
     }
 
-    fn submit(&mut self, id: NodeId, op: Op) -> u64 {
+    fn submit(&mut self, id: NodeId, op: ClientOperation) -> u64 {
         let submit = |node: &mut Coordination, fx: &mut Fx<'_>| match node {
             Coordination::Client(client) => client.submit(op, fx),
             Coordination::Server(_) => unreachable!("expected a client"),
@@ -55,7 +55,7 @@ impl Cluster {
         self.with_machine(id, |node, fx, _| submit(node, fx)).expect("the client should be up")
     }
 
-    fn execute(&mut self, id: NodeId, op: Op) -> OpResult {
+    fn execute(&mut self, id: NodeId, op: ClientOperation) -> OpResult {
         let serial = self.submit(id, op);
         self.settle();
         self.result(id, serial).expect("the request should complete")
@@ -84,7 +84,7 @@ impl Cluster {
         }
     }
 
-    fn fired(&self, id: NodeId) -> Vec<(String, Change)> {
+    fn fired(&self, id: NodeId) -> Vec<(String, WatchedChange)> {
         let events = self.oracle.events.iter().filter(|(client, _)| *client == id);
         let fired = events.filter_map(|(_, event)| match event {
             Event::Fired { path, change, .. } => Some((path.clone(), *change)),
@@ -108,24 +108,24 @@ fn connected_cluster() -> Cluster {
     cluster
 }
 
-fn create(path: &str, ephemeral: bool, sequential: bool) -> Op {
-    Op::Create { path: path.to_owned(), data: "word".to_owned(), ephemeral, sequential }
+fn create(path: &str, ephemeral: bool, sequential: bool) -> ClientOperation {
+    ClientOperation::Create { path: path.to_owned(), data: "word".to_owned(), ephemeral, sequential }
 }
 
-fn exists(path: &str) -> Op {
-    Op::Exists { path: path.to_owned(), watch: true }
+fn exists(path: &str) -> ClientOperation {
+    ClientOperation::Exists { path: path.to_owned(), watch: true }
 }
 
-fn children(path: &str) -> Op {
-    Op::GetChildren { path: path.to_owned(), watch: true }
+fn children(path: &str) -> ClientOperation {
+    ClientOperation::GetChildren { path: path.to_owned(), watch: true }
 }
 
-fn delete(path: &str, guard: Guard) -> Op {
-    Op::Delete { path: path.to_owned(), guard }
+fn delete(path: &str, guard: Precondition) -> ClientOperation {
+    ClientOperation::Delete { path: path.to_owned(), guard }
 }
 
-fn set(path: &str, data: &str, guard: Guard) -> Op {
-    Op::SetData { path: path.to_owned(), data: data.to_owned(), guard }
+fn set(path: &str, data: &str, guard: Precondition) -> ClientOperation {
+    ClientOperation::SetData { path: path.to_owned(), data: data.to_owned(), guard }
 }
 
 fn created_path(answer: &OpResult) -> String {
@@ -144,18 +144,21 @@ fn znode_operations_enforce_preconditions() {
         (create("/none/a", false, false), OpError::NoNode),
         (create("/q//a", false, false), OpError::BadPath),
         (create("q", false, false), OpError::BadPath),
-        (delete("/q", Guard::Any), OpError::NotEmpty),
-        (delete("/q/b", Guard::Any), OpError::NoNode),
-        (delete("/q/a", Guard::Version(1)), OpError::BadVersion),
-        (delete("/q/a", Guard::Owner), OpError::NotOwner),
-        (set("/q/a", "x", Guard::Version(7)), OpError::BadVersion),
+        (delete("/q", Precondition::Any), OpError::NotEmpty),
+        (delete("/q/b", Precondition::Any), OpError::NoNode),
+        (delete("/q/a", Precondition::Version(1)), OpError::BadVersion),
+        (delete("/q/a", Precondition::Owner), OpError::NotOwner),
+        (set("/q/a", "x", Precondition::Version(7)), OpError::BadVersion),
     ] {
         assert_eq!(cluster.execute(c(2), op.clone()), OpResult::Refused(refusal), "{op:?}");
     }
-    assert_eq!(cluster.execute(c(2), set("/q/a", "x", Guard::Version(0))), OpResult::Set { version: 1 });
-    let read = cluster.execute(c(1), Op::GetData { path: "/q/a".to_owned(), watch: false });
+    assert_eq!(
+        cluster.execute(c(2), set("/q/a", "x", Precondition::Version(0))),
+        OpResult::Set { version: 1 }
+    );
+    let read = cluster.execute(c(1), ClientOperation::GetData { path: "/q/a".to_owned(), watch: false });
     assert!(matches!(read, OpResult::Data { data, stat } if data == "x" && stat.version == 1));
-    assert_eq!(cluster.execute(c(1), delete("/q/a", Guard::Version(1))), OpResult::Done);
+    assert_eq!(cluster.execute(c(1), delete("/q/a", Precondition::Version(1))), OpResult::Done);
     assert_eq!(cluster.execute(c(1), exists("/q/a")), OpResult::Exists(None));
 }
 
@@ -165,10 +168,13 @@ fn sequence_numbers_increase_and_ephemerals_have_owners() {
     let first = created_path(&cluster.execute(c(1), create("/q/n_", true, true)));
     let second = created_path(&cluster.execute(c(2), create("/q/n_", true, true)));
     assert_eq!((first.as_str(), second.as_str()), ("/q/n_0000000000", "/q/n_0000000001"));
-    assert_eq!(cluster.execute(c(1), delete(&second, Guard::Owner)), OpResult::Refused(OpError::NotOwner));
+    assert_eq!(
+        cluster.execute(c(1), delete(&second, Precondition::Owner)),
+        OpResult::Refused(OpError::NotOwner)
+    );
     let create_child = create(&format!("{first}/x"), false, false);
     assert_eq!(cluster.execute(c(1), create_child), OpResult::Refused(OpError::NoChildrenForEphemerals));
-    assert_eq!(cluster.execute(c(2), delete(&second, Guard::Owner)), OpResult::Done);
+    assert_eq!(cluster.execute(c(2), delete(&second, Precondition::Owner)), OpResult::Done);
     assert_eq!(
         created_path(&cluster.execute(c(2), create("/q/n_", true, true))),
         "/q/n_0000000002",
@@ -185,7 +191,7 @@ fn session_expiry_deletes_ephemerals_on_all_servers() {
     let session = cluster.client(c(1)).session().expect("the session should be open");
     cluster.fire(n(1), Timer::Session(session));
     cluster.settle();
-    assert_eq!(cluster.fired(c(2)), [(ephemeral.clone(), Change::Deleted)]);
+    assert_eq!(cluster.fired(c(2)), [(ephemeral.clone(), WatchedChange::Deleted)]);
     for number in [1, 2, 3] {
         let state = &cluster.server(n(number)).state;
         assert!(
@@ -206,7 +212,7 @@ fn watch_fires_once() {
     cluster.execute(c(1), children("/q"));
     cluster.execute(c(2), create("/q/a", false, false));
     cluster.execute(c(2), create("/q/b", false, false));
-    assert_eq!(cluster.fired(c(1)), [("/q".to_owned(), Change::Children)]);
+    assert_eq!(cluster.fired(c(1)), [("/q".to_owned(), WatchedChange::Children)]);
     for _ in 0..3 {
         cluster.fire(c(1), Timer::Ping);
         cluster.settle();
@@ -220,7 +226,7 @@ fn watch_event_precedes_response_that_reflects_the_change() {
     let mut cluster = connected_cluster();
     let path = created_path(&cluster.execute(c(2), create("/q/a", false, false)));
     cluster.execute(c(1), exists(&path));
-    cluster.submit(c(2), delete(&path, Guard::Any));
+    cluster.submit(c(2), delete(&path, Precondition::Any));
     cluster.settle_dropping(|envelope| envelope.to == c(1));
     assert_eq!(cluster.fired(c(1)), []);
     let before = cluster.oracle.events.len();
@@ -254,8 +260,12 @@ fn sessions_watches_and_results_survive_failover() {
     assert_eq!(cluster.client(c(1)).session(), session);
     let answer = cluster.result(c(1), serial).expect("the retry should complete");
     assert_eq!(created_path(&answer), "/q/n_0000000001", "the write should apply once");
-    assert_eq!(cluster.execute(c(1), delete(&path, Guard::Owner)), OpResult::Done);
-    assert_eq!(cluster.fired(c(2)), [(path, Change::Deleted)], "the watch should survive the failover");
+    assert_eq!(cluster.execute(c(1), delete(&path, Precondition::Owner)), OpResult::Done);
+    assert_eq!(
+        cluster.fired(c(2)),
+        [(path, WatchedChange::Deleted)],
+        "the watch should survive the failover"
+    );
 }
 
 #[test]
@@ -401,8 +411,8 @@ fn random_run(seed: u64, wipes_disks: bool, without: DisabledRules) -> Outcome {
             if cluster.client(id).queue.is_empty() && cluster.client(id).session().is_some() {
                 let value = format!("w{step}");
                 let (path, data) = ("/q/n_".to_owned(), value.clone());
-                let serial =
-                    cluster.submit(id, Op::Create { path, data, ephemeral: false, sequential: true });
+                let serial = cluster
+                    .submit(id, ClientOperation::Create { path, data, ephemeral: false, sequential: true });
                 pending.insert((id, serial), (value, step));
             }
         }

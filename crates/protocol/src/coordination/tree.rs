@@ -46,7 +46,7 @@ pub type SessionId = Zxid;
 /// A client operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Op {
+pub enum ClientOperation {
     /// Creates a znode.
     Create {
         /// The path, such as `/lock/n_`. Its parent must exist.
@@ -63,7 +63,7 @@ pub enum Op {
         /// The znode to delete.
         path: String,
         /// The precondition for the deletion.
-        guard: Guard,
+        guard: Precondition,
     },
     /// Replaces a znode's contents.
     SetData {
@@ -72,7 +72,7 @@ pub enum Op {
         /// The new contents.
         data: String,
         /// The precondition for the update.
-        guard: Guard,
+        guard: Precondition,
     },
     /// Checks whether a znode exists. A watch fires when it is created, updated or deleted.
     Exists {
@@ -100,7 +100,7 @@ pub enum Op {
     Close,
 }
 
-impl Op {
+impl ClientOperation {
     /// Returns whether the operation modifies state and must be replicated.
     pub const fn is_write(&self) -> bool {
         matches!(self, Self::Create { .. } | Self::Delete { .. } | Self::SetData { .. } | Self::Close)
@@ -119,7 +119,7 @@ impl Op {
         }
     }
 
-    /// Returns the target path, which is empty for [`Op::Close`].
+    /// Returns the target path, which is empty for [`ClientOperation::Close`].
     pub fn path(&self) -> &str {
         match self {
             Self::Create { path, .. }
@@ -136,7 +136,7 @@ impl Op {
 /// The precondition of a delete or update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Guard {
+pub enum Precondition {
     /// Always satisfied.
     Any,
     /// The znode must have this version.
@@ -176,7 +176,7 @@ pub struct Stat {
     pub owner: Option<SessionId>,
 }
 
-/// The result of an [`Op`].
+/// The result of an [`ClientOperation`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OpResult {
@@ -235,7 +235,7 @@ pub struct Watch {
 /// A change that triggers a watch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Change {
+pub enum WatchedChange {
     /// The znode was created.
     Created,
     /// The znode was deleted.
@@ -254,7 +254,7 @@ pub struct FiredWatch {
     /// The watched path.
     pub path: String,
     /// The triggering change.
-    pub change: Change,
+    pub change: WatchedChange,
 }
 
 /// An entry in the replicated log.
@@ -280,7 +280,7 @@ pub enum Entry {
         /// The request's serial number, used for deduplication.
         serial: u64,
         /// The operation to apply.
-        op: Op,
+        op: ClientOperation,
     },
 }
 
@@ -367,40 +367,41 @@ impl State {
     }
 
     /// Evaluates a read. Write operations are rejected.
-    pub fn read(&self, op: &Op) -> OpResult {
+    pub fn read(&self, op: &ClientOperation) -> OpResult {
         let found = self.znodes.get(op.path());
         match (op, found) {
-            (Op::Exists { .. }, found) => OpResult::Exists(found.map(Znode::stat)),
-            (Op::GetData { .. }, Some(znode)) => {
+            (ClientOperation::Exists { .. }, found) => OpResult::Exists(found.map(Znode::stat)),
+            (ClientOperation::GetData { .. }, Some(znode)) => {
                 OpResult::Data { data: znode.data.clone(), stat: znode.stat() }
             }
-            (Op::GetChildren { path, .. }, Some(_)) => OpResult::Children(self.children(path)),
+            (ClientOperation::GetChildren { path, .. }, Some(_)) => OpResult::Children(self.children(path)),
             (_, None) => OpResult::Refused(OpError::NoNode),
             (_, Some(_)) => OpResult::Refused(OpError::BadPath),
         }
     }
 
-    /// Returns the watch that `op` sets, if any. Only [`Op::Exists`] can watch a missing znode.
-    pub fn watch_for(&self, op: &Op) -> Option<Watch> {
+    /// Returns the watch that `op` sets, if any. Only [`ClientOperation::Exists`] can watch a missing znode.
+    pub fn watch_for(&self, op: &ClientOperation) -> Option<Watch> {
         let (kind, path) = match op {
-            Op::Exists { path, watch: true } | Op::GetData { path, watch: true } => (WatchKind::Node, path),
-            Op::GetChildren { path, watch: true } => (WatchKind::Children, path),
+            ClientOperation::Exists { path, watch: true }
+            | ClientOperation::GetData { path, watch: true } => (WatchKind::Node, path),
+            ClientOperation::GetChildren { path, watch: true } => (WatchKind::Children, path),
             _ => return None,
         };
         let existed = self.znodes.contains_key(path);
-        let may_watch = existed || matches!(op, Op::Exists { .. });
+        let may_watch = existed || matches!(op, ClientOperation::Exists { .. });
         may_watch.then(|| Watch { path: path.clone(), kind, existed, since: self.zxid })
     }
 
     /// Returns the change that triggers `watch` in this state, if any.
-    pub fn change_for(&self, watch: &Watch) -> Option<Change> {
+    pub fn change_for(&self, watch: &Watch) -> Option<WatchedChange> {
         match (self.znodes.get(&watch.path), watch.kind) {
-            (None, _) => watch.existed.then_some(Change::Deleted),
-            (Some(_), _) if !watch.existed => Some(Change::Created),
-            (Some(znode), _) if znode.created > watch.since => Some(Change::Deleted),
-            (Some(znode), WatchKind::Node) => (znode.modified > watch.since).then_some(Change::Data),
+            (None, _) => watch.existed.then_some(WatchedChange::Deleted),
+            (Some(_), _) if !watch.existed => Some(WatchedChange::Created),
+            (Some(znode), _) if znode.created > watch.since => Some(WatchedChange::Deleted),
+            (Some(znode), WatchKind::Node) => (znode.modified > watch.since).then_some(WatchedChange::Data),
             (Some(znode), WatchKind::Children) => {
-                (znode.children_changed > watch.since).then_some(Change::Children)
+                (znode.children_changed > watch.since).then_some(WatchedChange::Children)
             }
         }
     }
@@ -430,22 +431,24 @@ impl State {
         }
     }
 
-    fn write(&mut self, session: SessionId, serial: u64, op: &Op) -> Option<OpResult> {
+    fn write(&mut self, session: SessionId, serial: u64, op: &ClientOperation) -> Option<OpResult> {
         let stored = self.sessions.get(&session)?;
         if serial <= stored.serial {
             return stored.answer.clone().filter(|_| serial == stored.serial);
         }
         let answer = match op {
-            Op::Create { path, data, ephemeral, sequential } => {
+            ClientOperation::Create { path, data, ephemeral, sequential } => {
                 self.create(path, data, ephemeral.then_some(session), *sequential)
             }
-            Op::Delete { path, guard } => self.delete(path, *guard, session),
-            Op::SetData { path, data, guard } => self.set_data(path, data, *guard, session),
-            Op::Close => {
+            ClientOperation::Delete { path, guard } => self.delete(path, *guard, session),
+            ClientOperation::SetData { path, data, guard } => self.set_data(path, data, *guard, session),
+            ClientOperation::Close => {
                 self.close_session(session);
                 Ok(OpResult::Done)
             }
-            Op::Exists { .. } | Op::GetData { .. } | Op::GetChildren { .. } => Ok(self.read(op)),
+            ClientOperation::Exists { .. }
+            | ClientOperation::GetData { .. }
+            | ClientOperation::GetChildren { .. } => Ok(self.read(op)),
         };
         let answer = answer.unwrap_or_else(OpResult::Refused);
         if let Some(stored) = self.sessions.get_mut(&session) {
@@ -481,7 +484,7 @@ impl State {
         Ok(OpResult::Created { path, zxid })
     }
 
-    fn delete(&mut self, path: &str, guard: Guard, session: SessionId) -> Result<OpResult, OpError> {
+    fn delete(&mut self, path: &str, guard: Precondition, session: SessionId) -> Result<OpResult, OpError> {
         self.check_guard(path, guard, session)?;
         if !self.children(path).is_empty() {
             return Err(OpError::NotEmpty);
@@ -503,7 +506,7 @@ impl State {
         &mut self,
         path: &str,
         data: &str,
-        guard: Guard,
+        guard: Precondition,
         session: SessionId,
     ) -> Result<OpResult, OpError> {
         self.check_guard(path, guard, session)?;
@@ -515,12 +518,12 @@ impl State {
         Ok(OpResult::Set { version: znode.version })
     }
 
-    fn check_guard(&self, path: &str, guard: Guard, session: SessionId) -> Result<(), OpError> {
+    fn check_guard(&self, path: &str, guard: Precondition, session: SessionId) -> Result<(), OpError> {
         let znode = self.znodes.get(path).ok_or(OpError::NoNode)?;
         match guard {
-            Guard::Version(version) if version != znode.version => Err(OpError::BadVersion),
-            Guard::Owner if znode.owner != Some(session) => Err(OpError::NotOwner),
-            Guard::Any | Guard::Version(_) | Guard::Owner => Ok(()),
+            Precondition::Version(version) if version != znode.version => Err(OpError::BadVersion),
+            Precondition::Owner if znode.owner != Some(session) => Err(OpError::NotOwner),
+            Precondition::Any | Precondition::Version(_) | Precondition::Owner => Ok(()),
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::note::Note;
 use super::{Fx, MASTER_PATH, PARENT_PATH, Rule, Variant, with_service};
-use crate::coordination::{Client, Coordination, Event, Op, OpError, OpResult, Stable, Zxid};
+use crate::coordination::{Client, ClientOperation, Coordination, Event, OpError, OpResult, Stable, Zxid};
 
 /// The phase of a candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -82,7 +82,7 @@ impl Candidate {
         }
     }
 
-    fn submit(&mut self, op: Op, fx: &mut Fx<'_>) {
+    fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) {
         with_service(fx, |fx| self.client.submit(op, fx));
     }
 
@@ -94,7 +94,10 @@ impl Candidate {
         } else {
             (format!("{PARENT_PATH}/{}", self.guid(fx)), fx.id().to_string())
         };
-        self.submit(Op::Create { path, data, ephemeral: true, sequential: !is_single_znode }, fx);
+        self.submit(
+            ClientOperation::Create { path, data, ephemeral: true, sequential: !is_single_znode },
+            fx,
+        );
     }
 
     /// Returns the unique prefix of this candidate's znode name. As in the recipe, it lets the candidate find
@@ -132,7 +135,7 @@ impl Candidate {
         if self.step != CandidatePhase::Leading {
             self.step = CandidatePhase::Looking;
         }
-        self.submit(Op::GetChildren { path: PARENT_PATH.to_owned(), watch: false }, fx);
+        self.submit(ClientOperation::GetChildren { path: PARENT_PATH.to_owned(), watch: false }, fx);
     }
 
     /// Becomes leader if this candidate's znode is the lowest. Otherwise watches its predecessor, or the
@@ -152,7 +155,7 @@ impl Candidate {
         let watched = if fx.params().is_enabled(Rule::ZnodeWatch) { rank - 1 } else { 0 };
         let watched = names[watched].clone();
         fx.note(Note::Watches { whose: watched.clone() });
-        self.submit(Op::Exists { path: format!("{PARENT_PATH}/{watched}"), watch: true }, fx);
+        self.submit(ClientOperation::Exists { path: format!("{PARENT_PATH}/{watched}"), watch: true }, fx);
         self.watching = Some(watched);
     }
 
@@ -170,7 +173,7 @@ impl Candidate {
     // The flawed single-znode variant.
 
     fn read_master_znode(&mut self, fx: &mut Fx<'_>) {
-        self.submit(Op::GetData { path: MASTER_PATH.to_owned(), watch: true }, fx);
+        self.submit(ClientOperation::GetData { path: MASTER_PATH.to_owned(), watch: true }, fx);
     }
 
     fn rejoin(&mut self, fx: &mut Fx<'_>) {

@@ -4,7 +4,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, ConsoleEvent, Message, OperatorAction, Reply, Report, Timer};
+use super::message::{Command, ConsoleEvent, HealthReport, Message, OperatorAction, Reply, Timer};
 use super::note::Note;
 use super::{BALANCER_ID, Fx, IncidentNode, MONITOR_ID};
 
@@ -79,7 +79,7 @@ pub struct Console {
     #[serde(rename = "last")]
     pub last_number: u64,
     /// The latest report and its arrival time.
-    pub report: Option<(u64, Report)>,
+    pub report: Option<(u64, HealthReport)>,
     /// Alerts and log entries, oldest first. A repeated entry replaces the earlier one.
     pub lines: Vec<ConsoleEntry>,
     /// Unacknowledged actions with their operation ids. Only the first is in flight.

@@ -4,7 +4,9 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, ConsoleEvent, HostFault, Job, Message, Phase, Replica, Reply, Service, Timer};
+use super::message::{
+    Command, ConsoleEvent, HostFault, Message, Replica, ReplicaPhase, Reply, Service, ServiceVersion, Timer,
+};
 use super::note::Note;
 use super::{Fx, IncidentNode, Stable, notify_console};
 use crate::detector::monitor::SpanStatus;
@@ -44,7 +46,7 @@ impl Host {
         match stable.job {
             // Replicas are already running when a run begins.
             Some(job) if stable.boot_count == 1 => {
-                host.replica = Some(Replica { phase: Phase::Ready, ..Replica::new(job) });
+                host.replica = Some(Replica { phase: ReplicaPhase::Ready, ..Replica::new(job) });
             }
             job => host.assign_job(job, fx),
         }
@@ -101,7 +103,7 @@ impl Host {
         }
     }
 
-    fn assign_job(&mut self, job: Option<Job>, fx: &mut Fx<'_>) {
+    fn assign_job(&mut self, job: Option<ServiceVersion>, fx: &mut Fx<'_>) {
         self.replica = job.map(Replica::new);
         self.start_replica(fx);
     }
@@ -114,14 +116,14 @@ impl Host {
             fx.cancel_timer(timer);
         }
         if let Some(replica) = &mut self.replica {
-            replica.phase = Phase::Starting;
+            replica.phase = ReplicaPhase::Starting;
             fx.set_timer(Timer::Start, fx.params().start_us);
         }
     }
 
     fn on_replica_ready(&mut self, fx: &mut Fx<'_>) {
         let Some(replica) = &mut self.replica else { return };
-        replica.phase = Phase::Ready;
+        replica.phase = ReplicaPhase::Ready;
         fx.note(Note::Ready { job: replica.job });
         if replica.job.version > 1 {
             fx.set_timer(Timer::Bug, fx.params().start_us);
@@ -133,7 +135,7 @@ impl Host {
         let Some(replica) = &mut self.replica else { return };
         let factor = 1_u64.checked_shl(replica.crashes).unwrap_or(MAX_BACKOFF_FACTOR).min(MAX_BACKOFF_FACTOR);
         replica.crashes = replica.crashes.saturating_add(1);
-        replica.phase = Phase::Waiting;
+        replica.phase = ReplicaPhase::Waiting;
         self.open.clear();
         let (crashes, wait_us) = (replica.crashes, fx.params().backoff_us.saturating_mul(factor));
         fx.set_timer(Timer::Backoff, wait_us);

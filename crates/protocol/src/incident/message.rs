@@ -18,7 +18,7 @@ pub enum Service {
 
 /// The service and version that a replica runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Job {
+pub struct ServiceVersion {
     /// The service to run.
     pub service: Service,
     /// The software version. Version 1 works; version 2 crashes shortly after starting.
@@ -28,7 +28,7 @@ pub struct Job {
 /// The lifecycle phase of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Phase {
+pub enum ReplicaPhase {
     /// Starting up.
     Starting,
     /// Accepting requests.
@@ -41,21 +41,21 @@ pub enum Phase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
     /// The service and version.
-    pub job: Job,
+    pub job: ServiceVersion,
     /// The lifecycle phase.
-    pub phase: Phase,
+    pub phase: ReplicaPhase,
     /// The number of crashes so far.
     pub crashes: u32,
 }
 
 impl Replica {
-    pub(super) const fn new(job: Job) -> Self {
-        Self { job, phase: Phase::Starting, crashes: 0 }
+    pub(super) const fn new(job: ServiceVersion) -> Self {
+        Self { job, phase: ReplicaPhase::Starting, crashes: 0 }
     }
 
     /// Returns whether the replica accepts requests.
     pub fn is_ready(&self) -> bool {
-        self.phase == Phase::Ready
+        self.phase == ReplicaPhase::Ready
     }
 }
 
@@ -117,7 +117,7 @@ impl ConsoleEvent {
 
 /// The results of one health check, as sent to the console.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Report {
+pub struct HealthReport {
     /// The time of creation on the monitor's clock.
     pub written_us: u64,
     /// The number of successful requests since the previous check.
@@ -153,7 +153,7 @@ pub enum Message {
     /// The controller's routing table for the balancer.
     Routes { shops: Vec<NodeId>, stocks: Vec<NodeId> },
     /// The controller's job assignment for a host.
-    Run { job: Option<Job> },
+    Run { job: Option<ServiceVersion> },
     /// The controller's request to restart a host's replica.
     Restart,
     /// An operator action from the console.
@@ -161,7 +161,7 @@ pub enum Message {
     /// The controller's acknowledgement of an operator action.
     Obeyed { number: u64 },
     /// Health check results for the console.
-    Report { report: Report },
+    Report { report: HealthReport },
     /// An alert that pages the on-call engineer.
     Page { written_us: u64, news: ConsoleEvent },
     /// A log entry for the console.

@@ -30,8 +30,8 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use host::{Host, PendingRequest};
 pub use message::{
-    Command, ConsoleEvent, HostFault, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service,
-    Timer,
+    Command, ConsoleEvent, HealthReport, HostFault, Message, OperatorAction, Replica, ReplicaPhase, Reply,
+    Service, ServiceVersion, Timer,
 };
 pub use monitor::{HostStatus, Incident, Monitor};
 pub use note::Note;
@@ -144,13 +144,13 @@ impl Params {
     }
 
     /// Returns the desired state, with one job per replica.
-    pub fn desired_jobs(&self) -> Vec<Job> {
-        let jobs_for = |service, count| (0..count).map(move |_| Job { service, version: 1 });
+    pub fn desired_jobs(&self) -> Vec<ServiceVersion> {
+        let jobs_for = |service, count| (0..count).map(move |_| ServiceVersion { service, version: 1 });
         jobs_for(Service::Shop, self.shops).chain(jobs_for(Service::Stock, self.stocks)).collect()
     }
 
     /// Returns the initial assignment of jobs to hosts.
-    pub fn initial_placement(&self) -> VecMap<NodeId, Job> {
+    pub fn initial_placement(&self) -> VecMap<NodeId, ServiceVersion> {
         let mut placed = VecMap::new();
         for job in self.desired_jobs() {
             if let Some(host) = self.pick_host(job.service, &placed, |_| true) {
@@ -164,7 +164,7 @@ impl Params {
     fn pick_host(
         &self,
         service: Service,
-        placed: &VecMap<NodeId, Job>,
+        placed: &VecMap<NodeId, ServiceVersion>,
         is_eligible: impl Fn(NodeId) -> bool,
     ) -> Option<NodeId> {
         let free = hosts().filter(|host| !placed.contains_key(host) && is_eligible(*host));
@@ -175,9 +175,10 @@ impl Params {
 }
 
 /// Counts the replicas of `service` on the machine of `host`.
-fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, Job>) -> usize {
-    let is_colocated =
-        |(other, job): &(&NodeId, &Job)| job.service == service && machine_of(**other) == machine_of(host);
+fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, ServiceVersion>) -> usize {
+    let is_colocated = |(other, job): &(&NodeId, &ServiceVersion)| {
+        job.service == service && machine_of(**other) == machine_of(host)
+    };
     placed.iter().filter(is_colocated).count()
 }
 
@@ -188,7 +189,7 @@ pub struct Stable {
     #[serde(rename = "lives")]
     pub boot_count: u32,
     /// The job last assigned to this host.
-    pub job: Option<Job>,
+    pub job: Option<ServiceVersion>,
 }
 
 /// The size of the range of request numbers reserved for each boot, so that none is reused.

@@ -6,7 +6,8 @@ use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{
-    Command, ConsoleEvent, Job, Message, OperatorAction, Phase, Replica, Reply, Report, Service, Timer,
+    Command, ConsoleEvent, HealthReport, Message, OperatorAction, Replica, ReplicaPhase, Reply, Service,
+    ServiceVersion, Timer,
 };
 use super::note::Note;
 use super::{BALANCER_ID, Fx, IncidentNode, Params, Rule, colocated_replicas, hosts, notify_console};
@@ -85,7 +86,7 @@ pub struct Monitor {
     pub hosts: VecMap<NodeId, HostStatus>,
     /// The desired state, with one job per replica.
     #[serde(rename = "wanted")]
-    pub desired: Vec<Job>,
+    pub desired: Vec<ServiceVersion>,
     /// The numbers of successful and failed requests that the balancer reported at the last check.
     pub traffic: (u32, u32),
     /// The traces of failed attempts from the last check.
@@ -141,7 +142,7 @@ impl Monitor {
                 fx.send(from, Message::Obeyed { number });
             }
             Input::Command { op, body: Command::Deploy } => {
-                let old = Job { service: Service::Shop, version: 1 };
+                let old = ServiceVersion { service: Service::Shop, version: 1 };
                 if let Some(job) = self.desired.iter_mut().find(|job| **job == old) {
                     job.version = 2;
                     notify_console(ConsoleEvent::Deployed, fx);
@@ -306,7 +307,7 @@ impl Monitor {
     /// Restarts a replica and takes it out of rotation until it is ready.
     fn restart(&mut self, host: NodeId, fx: &mut Fx<'_>) {
         if let Some(replica) = self.hosts.get_mut(&host).and_then(|status| status.replica.as_mut()) {
-            replica.phase = Phase::Starting;
+            replica.phase = ReplicaPhase::Starting;
         }
         fx.note(Note::Restarted { host });
         fx.send(host, Message::Restart);
@@ -327,7 +328,7 @@ impl Monitor {
                 }
             }
             OperatorAction::Rollback => self.desired.iter_mut().for_each(|job| job.version = 1),
-            OperatorAction::Add(service) => self.desired.push(Job { service, version: 1 }),
+            OperatorAction::Add(service) => self.desired.push(ServiceVersion { service, version: 1 }),
             OperatorAction::Dismiss => {
                 let silent = self.hosts.iter().filter(|(_, status)| status.missed > 0);
                 self.muted = silent.max_by_key(|(_, status)| status.missed).map(|(host, _)| *host);
@@ -378,12 +379,17 @@ impl Monitor {
     }
 
     /// Returns the job of each host that is not drained.
-    fn placement(&self) -> VecMap<NodeId, Job> {
+    fn placement(&self) -> VecMap<NodeId, ServiceVersion> {
         self.hosts.iter().filter_map(|(host, status)| Some((*host, status.active_replica()?.job))).collect()
     }
 
     /// Picks an idle, responsive host, using a drained one only as a last resort.
-    fn find_free_host(&self, service: Service, placed: &VecMap<NodeId, Job>, fx: &Fx<'_>) -> Option<NodeId> {
+    fn find_free_host(
+        &self,
+        service: Service,
+        placed: &VecMap<NodeId, ServiceVersion>,
+        fx: &Fx<'_>,
+    ) -> Option<NodeId> {
         let is_free = |host: NodeId, may_be_drained: bool| {
             self.hosts.get(&host).is_some_and(|status| {
                 status.missed == 0 && status.replica.is_none() && (may_be_drained || !status.is_drained)
@@ -394,7 +400,7 @@ impl Monitor {
         pick(false).or_else(|| pick(true))
     }
 
-    fn assign_job(&mut self, host: NodeId, job: Option<Job>, fx: &mut Fx<'_>) {
+    fn assign_job(&mut self, host: NodeId, job: Option<ServiceVersion>, fx: &mut Fx<'_>) {
         if let Some(status) = self.hosts.get_mut(&host) {
             (status.replica, status.restarts, status.is_drained) = (job.map(Replica::new), 0, false);
         }
@@ -403,12 +409,13 @@ impl Monitor {
     }
 
     fn has_full_redundancy(&self) -> bool {
-        let running: Vec<Job> = (self.hosts.values())
+        let running: Vec<ServiceVersion> = (self.hosts.values())
             .filter(|status| status.missed == 0)
             .filter_map(|status| status.active_replica().filter(Replica::is_ready))
             .map(|replica| replica.job)
             .collect();
-        let count = |jobs: &[Job], job: &Job| jobs.iter().filter(|other| *other == job).count();
+        let count =
+            |jobs: &[ServiceVersion], job: &ServiceVersion| jobs.iter().filter(|other| *other == job).count();
         self.desired.iter().all(|job| count(&running, job) >= count(&self.desired, job))
     }
 
@@ -424,7 +431,7 @@ impl Monitor {
         if let Some(console) = fx.params().console {
             let (ok, failed) = self.traffic;
             let hosts = self.hosts.iter().map(|(host, status)| (*host, status.missed == 0, status.replica));
-            let report = Report { written_us: fx.now_us(), ok, failed, hosts: hosts.collect() };
+            let report = HealthReport { written_us: fx.now_us(), ok, failed, hosts: hosts.collect() };
             fx.send(console, Message::Report { report });
         }
     }

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::message::{ConsoleEvent, Job, OperatorAction};
+use super::message::{ConsoleEvent, OperatorAction, ServiceVersion};
 
 /// An event reported by a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
@@ -18,7 +18,7 @@ pub enum Note {
     /// The balancer retried a request that this host had failed.
     Retried { host: NodeId },
     /// A replica finished starting.
-    Ready { job: Job },
+    Ready { job: ServiceVersion },
     /// A replica crashed and is backing off.
     Crashed { crashes: u32, wait_us: u64 },
     /// The monitor opened an incident after consecutive bad checks.
@@ -28,7 +28,7 @@ pub enum Note {
     /// The controller restarted a replica.
     Restarted { host: NodeId },
     /// The controller placed a replica.
-    Placed { job: Job, host: NodeId },
+    Placed { job: ServiceVersion, host: NodeId },
     /// The controller stopped a surplus replica.
     Stopped { host: NodeId },
     /// Requests stopped failing.

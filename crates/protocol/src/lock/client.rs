@@ -46,7 +46,7 @@ pub enum Phase {
 
 /// An increment in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Job {
+pub struct PendingIncrement {
     /// The ID of the command to reply to.
     pub op: u64,
     /// The current acquisition attempt, starting at 1.
@@ -70,7 +70,7 @@ pub struct Job {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The increment in progress, if any.
-    pub job: Option<Job>,
+    pub job: Option<PendingIncrement>,
     /// IDs of queued commands, oldest first.
     pub queue: VecDeque<u64>,
     /// The attempt under which the client believes it holds the lock.
@@ -140,7 +140,7 @@ impl Client {
             return;
         }
         let Some(op) = self.queue.pop_front() else { return };
-        self.job = Some(Job {
+        self.job = Some(PendingIncrement {
             op,
             attempt: 0,
             phase: Phase::Waiting,

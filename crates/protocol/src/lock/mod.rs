@@ -15,20 +15,19 @@
 //! come from tutorials. As in Redis, keys expire by the store's wall clock.
 
 mod client;
-mod disk;
 mod message;
 mod mutex;
 mod note;
 mod resource;
 mod session;
+mod stable_storage;
 mod store;
 #[cfg(test)]
 mod tests;
 
 use std::sync::Arc;
 
-pub use client::{Client, Job, Phase};
-pub use disk::Stable;
+pub use client::{Client, PendingIncrement, Phase};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
 pub use message::{Command, Message, Owner, Reply, StoreCommand, Timer};
 pub use mutex::Mutex;
@@ -36,6 +35,7 @@ pub use note::Note;
 pub use resource::Resource;
 use serde::Serialize;
 pub use session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
+pub use stable_storage::Stable;
 pub use store::{LockKey, Store};
 
 use crate::coordination::{self, Coordination, Server};

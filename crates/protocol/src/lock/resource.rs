@@ -4,9 +4,9 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::disk::Stable;
 use super::message::{Message, Owner, Reply};
 use super::note::Note;
+use super::stable_storage::Stable;
 use super::{Fx, Lock, Rule};
 
 /// The resource's state, all of which is persistent.

@@ -16,7 +16,7 @@ use super::client::{Client, Phase};
 use super::message::{Owner, Reply, Timer};
 use super::note::Note;
 use super::{Fx, Rule, Variant, with_service};
-use crate::coordination::{self, Coordination, Event, Guard, Op, OpResult, Stable};
+use crate::coordination::{self, ClientOperation, Coordination, Event, OpResult, Precondition, Stable};
 
 /// Path of the parent of all lock znodes.
 pub const LOCK_ROOT: &str = "/lock";
@@ -82,12 +82,12 @@ impl LockSession {
         }
     }
 
-    fn submit(&mut self, op: Op, fx: &mut Fx<'_>) -> u64 {
+    fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) -> u64 {
         with_service(fx, |fx| self.client.submit(op, fx))
     }
 
     /// Submits `op` and enters `step` to await its result.
-    fn start_step(&mut self, step: RecipeStep, op: Op, fx: &mut Fx<'_>) {
+    fn start_step(&mut self, step: RecipeStep, op: ClientOperation, fx: &mut Fx<'_>) {
         self.request = Some(self.submit(op, fx));
         self.step = step;
     }
@@ -98,7 +98,7 @@ impl LockSession {
             return;
         }
         let is_sequential = fx.params().variant == Variant::Znode;
-        let op = Op::Create {
+        let op = ClientOperation::Create {
             path: if is_sequential { format!("{LOCK_ROOT}/n_") } else { HOLDER_PATH.to_owned() },
             data: owner.to_string(),
             ephemeral: fx.params().variant != Variant::ZnodePersistent,
@@ -109,17 +109,25 @@ impl LockSession {
 
     fn list(&mut self, fx: &mut Fx<'_>) {
         let watch = fx.params().watches_all;
-        self.start_step(RecipeStep::Listing, Op::GetChildren { path: LOCK_ROOT.to_owned(), watch }, fx);
+        self.start_step(
+            RecipeStep::Listing,
+            ClientOperation::GetChildren { path: LOCK_ROOT.to_owned(), watch },
+            fx,
+        );
     }
 
     fn watch(&mut self, path: String, fx: &mut Fx<'_>) {
         self.watching = Some(path.clone());
-        self.start_step(RecipeStep::Watching, Op::Exists { path, watch: true }, fx);
+        self.start_step(RecipeStep::Watching, ClientOperation::Exists { path, watch: true }, fx);
     }
 
     fn increment_generation(&mut self, fx: &mut Fx<'_>) {
         let (path, data) = (LOCK_ROOT.to_owned(), "held".to_owned());
-        self.start_step(RecipeStep::Numbering, Op::SetData { path, data, guard: Guard::Any }, fx);
+        self.start_step(
+            RecipeStep::Numbering,
+            ClientOperation::SetData { path, data, guard: Precondition::Any },
+            fx,
+        );
     }
 
     /// Deletes the client's znode, if any, and returns whether a response is pending.
@@ -127,24 +135,24 @@ impl LockSession {
         let Some(path) = self.znode.take() else { return false };
         if fx.params().variant == Variant::Chubby {
             let (path, data) = (LOCK_ROOT.to_owned(), "free".to_owned());
-            self.submit(Op::SetData { path, data, guard: Guard::Any }, fx);
+            self.submit(ClientOperation::SetData { path, data, guard: Precondition::Any }, fx);
         }
-        self.start_step(RecipeStep::Deleting, Op::Delete { path, guard: delete_guard(fx) }, fx);
+        self.start_step(RecipeStep::Deleting, ClientOperation::Delete { path, guard: delete_guard(fx) }, fx);
         true
     }
 
     /// Deletes the client's znode without awaiting the response.
     fn clean_up(&mut self, fx: &mut Fx<'_>) {
         if let Some(path) = self.znode.take() {
-            self.submit(Op::Delete { path, guard: delete_guard(fx) }, fx);
+            self.submit(ClientOperation::Delete { path, guard: delete_guard(fx) }, fx);
         }
         (self.step, self.request, self.in_jeopardy) = (RecipeStep::Idle, None, None);
     }
 }
 
 /// Returns the delete precondition: none for the persistent znode, and session ownership otherwise.
-fn delete_guard(fx: &Fx<'_>) -> Guard {
-    if fx.params().variant == Variant::ZnodePersistent { Guard::Any } else { Guard::Owner }
+fn delete_guard(fx: &Fx<'_>) -> Precondition {
+    if fx.params().variant == Variant::ZnodePersistent { Precondition::Any } else { Precondition::Owner }
 }
 
 impl Client {
@@ -174,7 +182,8 @@ impl Client {
     pub(super) fn force_release(&mut self, op: u64, fx: &mut Fx<'_>) {
         match &mut self.service {
             Some(service) if fx.params().variant == Variant::ZnodePersistent => {
-                let delete = Op::Delete { path: HOLDER_PATH.to_owned(), guard: Guard::Any };
+                let delete =
+                    ClientOperation::Delete { path: HOLDER_PATH.to_owned(), guard: Precondition::Any };
                 let request = service.submit(delete, fx);
                 service.releases.push((request, op));
             }
@@ -250,7 +259,7 @@ impl Client {
             Variant::Chubby => {
                 service.start_step(
                     RecipeStep::Checking,
-                    Op::GetData { path: LOCK_ROOT.to_owned(), watch: false },
+                    ClientOperation::GetData { path: LOCK_ROOT.to_owned(), watch: false },
                     fx,
                 );
             }

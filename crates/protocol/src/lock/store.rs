@@ -5,9 +5,9 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::disk::Stable;
 use super::message::{Command, Message, Owner, Reply, StoreCommand, Timer};
 use super::note::Note;
+use super::stable_storage::Stable;
 use super::{Fsync, Fx, Lock, Rule, Variant};
 
 /// The lock key and its metadata.

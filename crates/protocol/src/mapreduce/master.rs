@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::data::{BlockId, Lines, Task};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MapReduce, Output, Params, Rule, Stable};
+use super::{Fx, MapReduce, OutputDestination, Params, Rule, Stable};
 
 /// The master's record of a worker that it considers alive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -259,7 +259,7 @@ impl Master {
         self.workers.remove(&worker);
         self.pending_copies.retain(|(_, to)| *to != worker);
         let keeps_dead_maps = !fx.params().is_enabled(Rule::MapAgain);
-        let in_files = fx.params().output == Output::Files;
+        let in_files = fx.params().output == OutputDestination::Files;
         let mut failed = Vec::new();
         for (task, state) in self.tasks_mut() {
             if state.runs.iter().any(|run| run.worker == worker) {
@@ -424,7 +424,7 @@ impl Master {
         self.jobs_started += 1;
         (self.is_running, self.has_given_up) = (true, false);
         self.maps.iter_mut().for_each(|state| state.failures = 0);
-        if params.output == Output::Files || self.maps.is_empty() {
+        if params.output == OutputDestination::Files || self.maps.is_empty() {
             self.job = self.jobs_started;
             self.maps = vec![TaskState::default(); params.text.len()];
             self.reduces = vec![TaskState::default(); usize::from(params.reducers)];
@@ -642,7 +642,7 @@ impl Master {
             };
             if state.completed_by.is_some() && !state.is_finalized && state.file.iter().all(is_settled) {
                 self.reduces[part].is_finalized = true;
-                if params.output == Output::Files && params.is_enabled(Rule::AtomicRename) {
+                if params.output == OutputDestination::Files && params.is_enabled(Rule::AtomicRename) {
                     fx.note(Note::Renamed { part: part as u16 });
                 }
             }

@@ -3,7 +3,7 @@
 //! The *master* (n1) distributes the blocks of the input text to *workers* and maintains their replication
 //! factor. A *job* runs one *map task* per block, which splits lines into words and keeps them on its worker,
 //! and one *reduce task* per partition, which fetches that partition's words from the mappers and counts
-//! them. The counts are written as replicated blocks. With [`Output::Memory`] they are cached on their
+//! them. The counts are written as replicated blocks. With [`OutputDestination::Memory`] they are cached on their
 //! workers instead, and a job recomputes only the partitions that were lost.
 //!
 //! As long as every block is on a live worker, each job produces the same counts as a sequential run,
@@ -57,7 +57,7 @@ rules! {
 /// The destination of a job's counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Output {
+pub enum OutputDestination {
     /// Files, whose blocks are replicated like those of the input.
     #[default]
     Files,
@@ -81,7 +81,7 @@ pub struct Params {
     /// The number of reduce partitions.
     pub reducers: u16,
     /// The destination of the counts.
-    pub output: Output,
+    pub output: OutputDestination,
     /// The number of failures of one task that aborts its job (`spark.task.maxFailures`); 0 means no limit.
     pub max_failures: u16,
     /// The number of jobs that the master starts automatically.
@@ -111,7 +111,7 @@ impl Default for Params {
             racks: 2,
             replicas: 3,
             reducers: 3,
-            output: Output::Files,
+            output: OutputDestination::Files,
             max_failures: 0,
             jobs: u32::MAX,
             pause_us: 200_000,

@@ -105,7 +105,7 @@ fn reduce_without_pairs_concatenates_letters() {
 
 #[test]
 fn replicates_input_and_counts_words() {
-    for output in [Output::Files, Output::Memory] {
+    for output in [OutputDestination::Files, OutputDestination::Memory] {
         let mut cluster = new_cluster(Params { output, ..params() });
         assert!(master(&cluster).is_placed);
         assert!(master(&cluster).maps.is_empty(), "no task should run before a job is requested");
@@ -142,7 +142,7 @@ fn lost_map_output_is_recomputed() {
 
 #[test]
 fn in_memory_job_recomputes_only_lost_partitions() {
-    let mut cluster = new_cluster(Params { output: Output::Memory, ..params() });
+    let mut cluster = new_cluster(Params { output: OutputDestination::Memory, ..params() });
     let started = |cluster: &Table| {
         let states = master(cluster).maps.iter().chain(&master(cluster).reduces);
         states.map(|work| work.attempts).collect::<Vec<_>>()
@@ -245,7 +245,7 @@ fn random_run(params: Params, seed: u64) -> Table {
 
 #[test]
 fn random_runs_terminate_with_correct_counts() {
-    for output in [Output::Files, Output::Memory] {
+    for output in [OutputDestination::Files, OutputDestination::Memory] {
         let params = Params { jobs: 1_000, output, ..params() };
         let mut jobs = 0;
         for seed in 0..60 {
@@ -264,7 +264,7 @@ fn random_runs_terminate_with_correct_counts() {
 #[test]
 fn disabling_a_rule_never_panics() {
     for_each_disabled_rule(Rule::SWITCHABLE, 5, |without, seed| {
-        for output in [Output::Files, Output::Memory] {
+        for output in [OutputDestination::Files, OutputDestination::Memory] {
             let params = Params { without, jobs: 1_000, output, ..params() };
             random_run(params, seed);
         }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::data::{BlockId, Lines, Task, as_pair, count_words, partition_for, split_line};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MASTER_ID, MapReduce, Output, Rule, Stable};
+use super::{Fx, MASTER_ID, MapReduce, OutputDestination, Rule, Stable};
 
 /// A map task in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -277,7 +277,7 @@ impl Worker {
         let Some(counts) = reduce.counts.clone() else { return };
         let (part, index) = (reduce.part, reduce.written.len());
         let chunk = counts.chunks(counts.len().div_ceil(2).max(1)).nth(index);
-        match chunk.filter(|_| fx.params().output == Output::Files) {
+        match chunk.filter(|_| fx.params().output == OutputDestination::Files) {
             Some(chunk) => {
                 let attempt = reduce.attempt;
                 let block = BlockId::Output { job: self.job, part, attempt, chunk: index as u16 };
@@ -300,7 +300,7 @@ impl Worker {
 
     fn send_reduce_done(&self, part: u16, fx: &mut Fx<'_>) {
         let Some(ReduceOutput { blocks, counts }) = self.reduced.get(&part) else { return };
-        let counts = Some(counts.clone()).filter(|_| fx.params().output == Output::Memory);
+        let counts = Some(counts.clone()).filter(|_| fx.params().output == OutputDestination::Memory);
         fx.send(MASTER_ID, Message::ReduceDone { job: self.job, part, blocks: blocks.clone(), counts });
     }
 }

@@ -10,7 +10,7 @@ use super::{ByInstance, Fx, Paxos, Rule, Stable, reject_command};
 
 /// An acceptor's state for one instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Slot {
+pub struct InstanceState {
     /// The highest promised ballot. Lower ballots are rejected.
     pub promised: Ballot,
     /// The accepted proposal with the highest ballot.
@@ -21,7 +21,7 @@ pub struct Slot {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Acceptor {
     /// The promise and accepted proposal of each instance (persistent).
-    pub slots: ByInstance<Slot>,
+    pub slots: ByInstance<InstanceState>,
 }
 
 impl Acceptor {
@@ -52,7 +52,7 @@ impl Acceptor {
             _ => {
                 let accepted = slot.and_then(|slot| slot.accepted);
                 if fx.params().is_enabled(Rule::Phase1b) {
-                    self.persist_slot(instance, Slot { promised: ballot, accepted }, fx);
+                    self.persist_slot(instance, InstanceState { promised: ballot, accepted }, fx);
                 }
                 fx.note(Note::Promised { instance, ballot, accepted });
                 fx.send(from, Message::Promise { instance, ballot, accepted });
@@ -64,13 +64,13 @@ impl Acceptor {
     fn on_accept(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
         let Vote { ballot, value } = vote;
         let slot = self.slots.get(&instance).copied();
-        if let Some(Slot { promised, .. }) = slot.filter(|slot| slot.promised > ballot)
+        if let Some(InstanceState { promised, .. }) = slot.filter(|slot| slot.promised > ballot)
             && fx.params().is_enabled(Rule::Phase2b)
         {
             return reject(from, instance, ballot, promised, fx);
         }
         if slot.is_none_or(|slot| slot.accepted != Some(vote)) {
-            self.persist_slot(instance, Slot { promised: ballot, accepted: Some(vote) }, fx);
+            self.persist_slot(instance, InstanceState { promised: ballot, accepted: Some(vote) }, fx);
             fx.note(Note::Accepted { instance, ballot, value });
         }
         let recipients = std::iter::once(from).chain(fx.params().learners());
@@ -86,7 +86,7 @@ impl Acceptor {
     }
 
     /// Updates the slot with a forced write, so that a crash can lose only unacknowledged state.
-    fn persist_slot(&mut self, instance: u64, slot: Slot, fx: &mut Fx<'_>) {
+    fn persist_slot(&mut self, instance: u64, slot: InstanceState, fx: &mut Fx<'_>) {
         self.slots.insert(instance, slot);
         if fx.params().is_enabled(Rule::StableStorage) {
             fx.persist_forced(Stable { slots: self.slots.clone(), ..Stable::default() });

@@ -22,7 +22,7 @@ mod proposer;
 #[cfg(test)]
 mod tests;
 
-pub use acceptor::{Acceptor, Slot};
+pub use acceptor::{Acceptor, InstanceState};
 pub use ballot::{Ballot, Tally, Vote};
 pub use client::{Client, PendingRequest};
 use faultscope_core::collections::PersistentMap;
@@ -163,7 +163,7 @@ pub struct Stable {
     /// Proposer: the highest round started in each instance, so that no ballot is used for two values.
     pub rounds: ByInstance<u32>,
     /// Acceptor: the promise and accepted proposal of each instance.
-    pub slots: ByInstance<Slot>,
+    pub slots: ByInstance<InstanceState>,
     /// Learner: the chosen proposal of each instance.
     pub learned: ByInstance<Vote>,
 }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::log::Op;
+use super::log::LogOperation;
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::Note;
 use super::{Fx, Raft, Rule, Stable};
@@ -92,8 +92,8 @@ impl Client {
         let (client, serial) = (fx.id(), call.serial);
         let request = |op| Message::ClientRequest { serial, op };
         let message = match call.command {
-            Command::Write { key, value } => request(Op::Write { client, serial, key, value }),
-            Command::Read { key } => request(Op::Read { client, serial, key }),
+            Command::Write { key, value } => request(LogOperation::Write { client, serial, key, value }),
+            Command::Read { key } => request(LogOperation::Read { client, serial, key }),
             Command::Add { server } => Message::AddServer { serial, server },
             Command::Remove { server } => Message::RemoveServer { serial, server },
             Command::Replace { old, new } => Message::ReplaceServer { serial, old, new },

@@ -9,7 +9,7 @@ use rpds::VectorSync;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
-use super::config::Members;
+use super::membership_config::MemberSet;
 
 /// Returns a key's display name: `x`, `y`, `z`, then `k3` and so on.
 pub fn key_name(key: u8) -> String {
@@ -26,7 +26,7 @@ pub(super) fn key_by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::O
 /// The state machine operation in a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Op {
+pub enum LogOperation {
     /// Does nothing.
     Noop,
     /// Sets a key.
@@ -59,16 +59,16 @@ pub enum Op {
         /// The 1-based serial number within the client's session.
         serial: u64,
         /// The servers of the new configuration.
-        members: Members,
+        members: MemberSet,
         /// The servers of the old configuration during joint consensus, otherwise empty.
-        outgoing: Members,
+        outgoing: MemberSet,
     },
 }
 
 // Logs hold many entries, so keep them small.
 const _: () = assert!(size_of::<Entry>() == 24);
 
-impl Op {
+impl LogOperation {
     /// Returns the client and serial number, or `None` for a no-op.
     pub fn session(&self) -> Option<(NodeId, u64)> {
         match *self {
@@ -86,7 +86,7 @@ pub struct Entry {
     /// The term in which the leader received the entry.
     pub term: u64,
     /// The operation to apply.
-    pub op: Op,
+    pub op: LogOperation,
 }
 
 /// The number of entries per shared chunk. The first append after a clone copies half a chunk on average.

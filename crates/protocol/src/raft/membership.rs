@@ -12,8 +12,8 @@
 use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::config::{Config, Members};
-use super::log::Op;
+use super::log::LogOperation;
+use super::membership_config::{MemberSet, MembershipConfig};
 use super::message::{Message, Reply, Timer, Value};
 use super::note::Note;
 use super::server::{Role, Server};
@@ -41,11 +41,11 @@ impl Server {
     }
 
     /// Adopts the configuration in the entry just added to the log, if it contains one.
-    pub(super) fn adopt_config(&mut self, op: &Op, fx: &mut Fx<'_>) {
-        if let Op::Config { members, outgoing, .. } = *op
+    pub(super) fn adopt_config(&mut self, op: &LogOperation, fx: &mut Fx<'_>) {
+        if let LogOperation::Config { members, outgoing, .. } = *op
             && fx.params().is_enabled(Rule::Config)
         {
-            self.config = Config { members, outgoing, index: self.log.last_index() };
+            self.config = MembershipConfig { members, outgoing, index: self.log.last_index() };
             self.note(Note::ConfigAdopted { index: self.config.index }, fx);
         }
     }
@@ -66,14 +66,16 @@ impl Server {
 
     /// Returns the configuration in effect at `index`, taken from the log, the snapshot or the initial
     /// cluster, in that order.
-    pub(super) fn config_at(&self, index: u64, fx: &Fx<'_>) -> Config {
+    pub(super) fn config_at(&self, index: u64, fx: &Fx<'_>) -> MembershipConfig {
         let mut indexes = (self.log.snapshot_index() + 1..=index).rev();
         let found = indexes.find_map(|index| match self.log.get(index)?.op {
-            Op::Config { members, outgoing, .. } => Some(Config { members, outgoing, index }),
+            LogOperation::Config { members, outgoing, .. } => {
+                Some(MembershipConfig { members, outgoing, index })
+            }
             _ => None,
         });
         let snapshot = || self.snapshot.as_ref().map(|snapshot| snapshot.config);
-        found.or_else(snapshot).unwrap_or_else(|| Config::initial(fx))
+        found.or_else(snapshot).unwrap_or_else(|| MembershipConfig::initial(fx))
     }
 
     /// Starts a membership change, replacing any pending one.
@@ -130,7 +132,7 @@ impl Server {
         // the unchanged members.
         let members = if new.is_empty() { old } else { new };
         let is_joint = fx.params().changes == MembershipMode::Joint && members != old;
-        let outgoing = if is_joint { old } else { Members::default() };
+        let outgoing = if is_joint { old } else { MemberSet::default() };
         let index = self.append_config(change.client, change.serial, members, outgoing, fx);
         if change.client == fx.id() {
             self.direct.insert(index, change.serial);
@@ -157,11 +159,11 @@ impl Server {
         &mut self,
         client: NodeId,
         serial: u64,
-        members: Members,
-        outgoing: Members,
+        members: MemberSet,
+        outgoing: MemberSet,
         fx: &mut Fx<'_>,
     ) -> u64 {
-        let index = self.append(Op::Config { client, serial, members, outgoing }, fx);
+        let index = self.append(LogOperation::Config { client, serial, members, outgoing }, fx);
         self.sync_replication_targets(fx);
         self.replicate(fx);
         index
@@ -195,7 +197,7 @@ impl Server {
             let entry = self.log.get(self.config.index).and_then(|entry| entry.op.session());
             let (client, serial) = entry.unwrap_or((fx.id(), 0));
             let members = self.config.members;
-            self.append_config(client, serial, members, Members::default(), fx);
+            self.append_config(client, serial, members, MemberSet::default(), fx);
         } else if !self.config.members.contains(fx.id()) {
             self.leader_id = None;
             self.become_follower(fx);

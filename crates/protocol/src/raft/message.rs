@@ -4,8 +4,8 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::config::Members;
-use super::log::{Entry, Op};
+use super::log::{Entry, LogOperation};
+use super::membership_config::MemberSet;
 use super::snapshot::Snapshot;
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
@@ -60,7 +60,7 @@ pub enum Message {
         /// The serial number within the client's session.
         serial: u64,
         /// The requested operation.
-        op: Op,
+        op: LogOperation,
     },
     /// The result of an applied command, or a redirect from a server that is not the leader.
     ClientReply {
@@ -177,7 +177,7 @@ pub enum Value {
     /// The value read, or `None` if the key was never written.
     Read(Option<u32>),
     /// The cluster's members after a membership change.
-    Members(Members),
+    Members(MemberSet),
 }
 
 /// A Raft timer.

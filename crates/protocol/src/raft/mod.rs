@@ -16,9 +16,9 @@
 
 mod check_quorum;
 mod client;
-mod config;
 mod log;
 mod membership;
+mod membership_config;
 mod message;
 mod note;
 mod prevote;
@@ -31,12 +31,12 @@ mod tests;
 use std::sync::Arc;
 
 pub use client::{Client, PendingRequest};
-pub use config::{Config, Members};
 use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
-pub use log::{Entry, Log, Op, key_name};
+pub use log::{Entry, Log, LogOperation, key_name};
 pub use membership::MembershipChange;
+pub use membership_config::{MemberSet, MembershipConfig};
 pub use message::{Command, Message, Reply, Timer, Value};
-pub use note::{Note, Refusal};
+pub use note::{Note, VoteDenialReason};
 pub use reads::{PendingRead, ReadState, lease_us};
 use serde::Serialize;
 pub use server::{Role, Server};

@@ -6,7 +6,7 @@ use serde::Serialize;
 /// The reason for denying a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Refusal {
+pub enum VoteDenialReason {
     /// The candidate's term is out of date.
     StaleTerm,
     /// The server has already voted for another candidate in this term.
@@ -39,7 +39,7 @@ pub enum Note {
         /// The rejected candidate.
         candidate: NodeId,
         /// The reason for the denial.
-        refusal: Refusal,
+        refusal: VoteDenialReason,
     },
     /// The server won an election.
     BecameLeader {
@@ -169,9 +169,9 @@ impl faultscope_core::Note for Note {
         match self {
             Self::BecameCandidate { .. } => &["candidates-1", "followers-2", "random-timeout"],
             Self::Voted { .. } => &["request-vote-2", "persistent-vote"],
-            Self::Refused { refusal: Refusal::StaleTerm, .. } => &["request-vote-1"],
-            Self::Refused { refusal: Refusal::HearsLeader, .. } => &["leader-memory"],
-            Self::Refused { refusal: Refusal::LogBehind, .. } => &["up-to-date"],
+            Self::Refused { refusal: VoteDenialReason::StaleTerm, .. } => &["request-vote-1"],
+            Self::Refused { refusal: VoteDenialReason::HearsLeader, .. } => &["leader-memory"],
+            Self::Refused { refusal: VoteDenialReason::LogBehind, .. } => &["up-to-date"],
             Self::Refused { .. } => &["request-vote-2"],
             Self::BecameLeader { .. } => &["candidates-2"],
             Self::SteppedDown { .. } => &["servers-2"],

@@ -7,7 +7,7 @@ use faultscope_core::collections::VecSet;
 
 use super::Fx;
 use super::message::{Message, Timer};
-use super::note::{Note, Refusal};
+use super::note::{Note, VoteDenialReason};
 use super::server::{Role, Server};
 
 impl Server {
@@ -41,11 +41,11 @@ impl Server {
         fx: &mut Fx<'_>,
     ) {
         let refusal = if term <= self.current_term {
-            Some(Refusal::StaleTerm)
+            Some(VoteDenialReason::StaleTerm)
         } else if self.has_recent_leader() {
-            Some(Refusal::HearsLeader)
+            Some(VoteDenialReason::HearsLeader)
         } else if self.is_less_up_to_date(last_log, fx) {
-            Some(Refusal::LogBehind)
+            Some(VoteDenialReason::LogBehind)
         } else {
             None
         };

@@ -6,11 +6,11 @@ use faultscope_core::collections::{VecMap, VecSet, sort};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::config::{Config, Members};
-use super::log::{Entry, Log, Op};
+use super::log::{Entry, Log, LogOperation};
 use super::membership::MembershipChange;
+use super::membership_config::{MemberSet, MembershipConfig};
 use super::message::{Command, Message, Reply, Timer, Value};
-use super::note::{Note, Refusal};
+use super::note::{Note, VoteDenialReason};
 use super::reads::ReadState;
 use super::snapshot::Snapshot;
 use super::{Fx, Raft, ReadMode, Rule, Stable};
@@ -68,7 +68,7 @@ pub struct Server {
     /// The operation ids of commands that the user submitted directly, by the index of their first entry.
     pub direct: VecMap<u64, u64>,
     /// The active configuration, which is the latest in the log.
-    pub config: Config,
+    pub config: MembershipConfig,
     /// The snapshot that replaces the compacted log prefix, if any (persistent).
     pub snapshot: Option<Arc<Snapshot>>,
     /// The last index of the latest snapshot received from a leader, and the commit index before it was
@@ -109,7 +109,7 @@ impl Server {
             values: snapshot.values,
             sessions: snapshot.sessions,
             direct: VecMap::new(),
-            config: Config::default(),
+            config: MembershipConfig::default(),
             snapshot: stable.snapshot,
             installed: None,
             heard_leader: false,
@@ -346,7 +346,7 @@ impl Server {
         if fx.params().has_sticky_leader() && self.has_recent_leader() {
             // The leader's lease depends on neither granting the vote nor adopting the term (dissertation
             // §4.2.3).
-            self.note(Note::Refused { term, candidate, refusal: Refusal::HearsLeader }, fx);
+            self.note(Note::Refused { term, candidate, refusal: VoteDenialReason::HearsLeader }, fx);
             return self.send_vote_reply(from, false, fx);
         }
         self.observe_term(term, fx);
@@ -374,15 +374,15 @@ impl Server {
         candidate: NodeId,
         last_log: (u64, u64),
         fx: &Fx<'_>,
-    ) -> Option<Refusal> {
+    ) -> Option<VoteDenialReason> {
         let has_voted =
             self.voted_for.is_some_and(|voted| voted != candidate) || self.is_candidate_or_leader();
         if term < self.current_term && fx.params().is_enabled(Rule::RequestVote1) {
-            Some(Refusal::StaleTerm)
+            Some(VoteDenialReason::StaleTerm)
         } else if has_voted && fx.params().is_enabled(Rule::RequestVote2) {
-            Some(Refusal::VotedForAnother)
+            Some(VoteDenialReason::VotedForAnother)
         } else if self.is_less_up_to_date(last_log, fx) {
-            Some(Refusal::LogBehind)
+            Some(VoteDenialReason::LogBehind)
         } else {
             None
         }
@@ -431,7 +431,7 @@ impl Server {
         let votes = u32::try_from(self.votes_granted.len()).unwrap_or(u32::MAX);
         self.note(Note::BecameLeader { term: self.current_term, votes }, fx);
         if fx.params().needs_leader_noop() {
-            self.append(Op::Noop, fx);
+            self.append(LogOperation::Noop, fx);
         }
         self.send_heartbeats(fx);
     }
@@ -508,7 +508,7 @@ impl Server {
         self.send(peer, request, fx);
     }
 
-    pub(super) fn append(&mut self, op: Op, fx: &mut Fx<'_>) -> u64 {
+    pub(super) fn append(&mut self, op: LogOperation, fx: &mut Fx<'_>) -> u64 {
         let term = self.current_term;
         self.log.push(Entry { term, op });
         self.is_dirty = true;
@@ -654,7 +654,7 @@ impl Server {
 
     /// Commits the highest index replicated on a majority, if its entry is from the current term.
     fn advance_commit(&mut self, fx: &mut Fx<'_>) {
-        let Config { members, outgoing, .. } = self.config;
+        let MembershipConfig { members, outgoing, .. } = self.config;
         let replicated = self.majority_match_index(members, fx.id());
         let quorum_index = if outgoing.is_empty() {
             replicated
@@ -665,7 +665,7 @@ impl Server {
     }
 
     /// Returns the highest index replicated on a majority of `members`.
-    fn majority_match_index(&self, members: Members, id: NodeId) -> u64 {
+    fn majority_match_index(&self, members: MemberSet, id: NodeId) -> u64 {
         let others = self.match_index.iter().filter(|(server, _)| members.contains(**server));
         let own = members.contains(id).then(|| self.log.last_index());
         let mut replicated: Vec<u64> = others.map(|(_, &index)| index).chain(own).collect();
@@ -745,7 +745,7 @@ impl Server {
     }
 
     /// Executes a command at most once. A duplicate serial number returns the cached result (§8).
-    fn execute(&mut self, op: &Op) -> Option<(NodeId, u64, Value)> {
+    fn execute(&mut self, op: &LogOperation) -> Option<(NodeId, u64, Value)> {
         let (client, serial) = op.session()?;
         if let Some(&(last_serial, value)) = self.sessions.get(&client)
             && client.is_client()
@@ -754,13 +754,13 @@ impl Server {
             return Some((client, serial, value));
         }
         let value = match *op {
-            Op::Write { key, value, .. } => {
+            LogOperation::Write { key, value, .. } => {
                 self.values.insert(key, value);
                 Value::Written
             }
-            Op::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
-            Op::Config { members, outgoing, .. } if outgoing.is_empty() => Value::Members(members),
-            Op::Config { .. } | Op::Noop => return None,
+            LogOperation::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
+            LogOperation::Config { members, outgoing, .. } if outgoing.is_empty() => Value::Members(members),
+            LogOperation::Config { .. } | LogOperation::Noop => return None,
         };
         if client.is_client() {
             self.sessions.insert(client, (serial, value));
@@ -770,11 +770,11 @@ impl Server {
 
     // Clients (§8).
 
-    fn on_client_request(&mut self, from: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
+    fn on_client_request(&mut self, from: NodeId, serial: u64, op: LogOperation, fx: &mut Fx<'_>) {
         if self.role != Role::Leader {
             return self.send_client_reply(from, serial, None, fx);
         }
-        let is_read = if let Op::Read { key, .. } = op {
+        let is_read = if let LogOperation::Read { key, .. } = op {
             self.try_read_without_log(from, serial, key, fx)
         } else {
             false
@@ -789,9 +789,9 @@ impl Server {
     }
 
     /// Responds before the command is committed, which is deliberately flawed.
-    fn reply_before_commit(&mut self, client: NodeId, serial: u64, op: Op, fx: &mut Fx<'_>) {
+    fn reply_before_commit(&mut self, client: NodeId, serial: u64, op: LogOperation, fx: &mut Fx<'_>) {
         let value = match op {
-            Op::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
+            LogOperation::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
             _ => Value::Written,
         };
         self.send_client_reply(client, serial, Some(value), fx);
@@ -864,11 +864,11 @@ impl Server {
             Command::Replace { old, new } => (Some(new), Some(old)),
             Command::Enter => return,
             Command::Write { key, value } => {
-                return self.append_direct(op, Op::Write { client, serial: op, key, value }, fx);
+                return self.append_direct(op, LogOperation::Write { client, serial: op, key, value }, fx);
             }
             Command::Read { key } => {
                 if !self.try_read_without_log(client, op, key, fx) {
-                    self.append_direct(op, Op::Read { client, serial: op, key }, fx);
+                    self.append_direct(op, LogOperation::Read { client, serial: op, key }, fx);
                 }
                 return;
             }
@@ -876,7 +876,7 @@ impl Server {
         self.begin_change(MembershipChange { client, serial: op, add, remove }, fx);
     }
 
-    fn append_direct(&mut self, op: u64, entry: Op, fx: &mut Fx<'_>) {
+    fn append_direct(&mut self, op: u64, entry: LogOperation, fx: &mut Fx<'_>) {
         let index = self.append(entry, fx);
         self.direct.insert(index, op);
         self.replicate(fx);
@@ -919,7 +919,7 @@ fn unequal_initial_state(fx: &Fx<'_>) -> Stable {
     Stable {
         current_term: 1,
         voted_for: servers.first().copied(),
-        log: (position..servers.len()).map(|_| Entry { term: 1, op: Op::Noop }).collect(),
+        log: (position..servers.len()).map(|_| Entry { term: 1, op: LogOperation::Noop }).collect(),
         ..Stable::default()
     }
 }

@@ -10,11 +10,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-use super::config::Config;
+use super::membership_config::MembershipConfig;
 use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::Server;
-use super::{Fx, Log, Op, Rule};
+use super::{Fx, Log, LogOperation, Rule};
 
 /// The state that results from applying a log prefix.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -28,7 +28,7 @@ pub struct Snapshot {
     /// The clients' sessions.
     pub sessions: VecMap<NodeId, (u64, Value)>,
     /// The configuration as of `last_included_index`.
-    pub config: Config,
+    pub config: MembershipConfig,
 }
 
 impl Server {
@@ -108,11 +108,11 @@ impl Server {
             let reply = match old_log.get(entry_index).map(|entry| entry.op) {
                 _ if entry_index > index && log_matched => None,
                 _ if entry_index > index => Some(Reply::Overwritten),
-                Some(Op::Config { members, .. }) if members == config.members => {
+                Some(LogOperation::Config { members, .. }) if members == config.members => {
                     // The change is not complete while the configuration is joint.
                     config.outgoing.is_empty().then_some(Reply::Done(Value::Members(members)))
                 }
-                Some(Op::Write { .. }) if log_matched => Some(Reply::Done(Value::Written)),
+                Some(LogOperation::Write { .. }) if log_matched => Some(Reply::Done(Value::Written)),
                 _ => Some(Reply::Covered),
             };
             match reply {

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use faultscope_core::{DisabledRules, Input, NodeId};
 
 use super::{
-    Command, Config, Entry, Log, Members, MembershipMode, Message, Note, Op, Params, Raft, ReadMode, Reply,
-    Role, Rule, Server, Snapshot, Stable, Timer, Value, lease_us,
+    Command, Entry, Log, LogOperation, MemberSet, MembershipConfig, MembershipMode, Message, Note, Params,
+    Raft, ReadMode, Reply, Role, Rule, Server, Snapshot, Stable, Timer, Value, lease_us,
 };
 use crate::test_cluster::{self, n};
 
@@ -40,7 +40,7 @@ impl Cluster {
     }
 
     /// Delivers a snapshot from n2, as leader of `term`, that ends at the entry of `config`.
-    fn install_snapshot(&mut self, id: u16, term: u64, config: Config) {
+    fn install_snapshot(&mut self, id: u16, term: u64, config: MembershipConfig) {
         let (last_included_index, last_included_term) = (config.index, term);
         let snapshot = Snapshot { last_included_index, last_included_term, config, ..Snapshot::default() };
         let body = Message::InstallSnapshot { term, leader_id: n(2), snapshot };
@@ -92,9 +92,13 @@ impl Cluster {
     fn log(&self, id: u16) -> Vec<(u64, u32)> {
         let entries = self.server(id).log.iter();
         entries
-            .filter_map(
-                |entry| if let Op::Write { value, .. } = entry.op { Some((entry.term, value)) } else { None },
-            )
+            .filter_map(|entry| {
+                if let LogOperation::Write { value, .. } = entry.op {
+                    Some((entry.term, value))
+                } else {
+                    None
+                }
+            })
             .collect()
     }
 }
@@ -239,8 +243,10 @@ fn figure_8_old_term_entry_commits_only_in_flawed_variant() {
 fn duplicate_command_is_applied_once() {
     let mut cluster = Cluster::with_leader(3, Params::PAPER);
     let client = NodeId::client(1);
-    let request =
-        |serial, value| Message::ClientRequest { serial, op: Op::Write { client, serial, key: 0, value } };
+    let request = |serial, value| Message::ClientRequest {
+        serial,
+        op: LogOperation::Write { client, serial, key: 0, value },
+    };
     for _ in 0..2 {
         cluster.inject_message(client, n(1), request(1, 5));
     }
@@ -266,7 +272,7 @@ fn notes_refer_only_to_declared_rules() {
 fn new_leader_reappends_retried_command() {
     let mut cluster = Cluster::with_leader(3, Params::PAPER);
     let client = NodeId::client(1);
-    let op = Op::Write { client, serial: 1, key: 0, value: 5 };
+    let op = LogOperation::Write { client, serial: 1, key: 0, value: 5 };
     let request = Message::ClientRequest { serial: 1, op };
     cluster.inject_message(client, n(1), request.clone());
     cluster.in_flight.retain(|envelope| envelope.to == n(2));
@@ -334,7 +340,8 @@ fn non_member_neither_votes_nor_campaigns() {
 
 #[test]
 fn log_matches_vec_model() {
-    let entry = |term, value| Entry { term, op: Op::Write { client: n(1), serial: 1, key: 0, value } };
+    let entry =
+        |term, value| Entry { term, op: LogOperation::Write { client: n(1), serial: 1, key: 0, value } };
     let (mut log, mut model) = (Log::default(), Vec::new());
     let mut old = Vec::new();
     // Append 45 and truncate up to 100, to cover truncation in the tail, at a chunk boundary and inside a
@@ -634,8 +641,12 @@ fn joining_server_retries_until_added() {
         }
         assert_eq!(cluster.members(4), [1, 2, 3, 4], "{variant:?}");
         assert_eq!(cluster.replies.len(), 1, "{variant:?}: {:?}", cluster.replies);
-        let configs =
-            cluster.server(1).log.iter().filter(|entry| matches!(entry.op, Op::Config { .. })).count();
+        let configs = cluster
+            .server(1)
+            .log
+            .iter()
+            .filter(|entry| matches!(entry.op, LogOperation::Config { .. }))
+            .count();
         assert_eq!(
             configs,
             if variant == MEMBERSHIP { 1 } else { 2 },
@@ -838,8 +849,8 @@ fn installed_snapshot_resolves_direct_commands() {
         let mut cluster = cluster_in_joint_consensus();
         finish_without_n1(&mut cluster);
         let (leader, contacted) = (cluster.server(2), cluster.server(1));
-        let outgoing = if is_joint { contacted.config.outgoing } else { Members::default() };
-        let config = Config { outgoing, ..leader.config };
+        let outgoing = if is_joint { contacted.config.outgoing } else { MemberSet::default() };
+        let config = MembershipConfig { outgoing, ..leader.config };
         let term = leader.current_term;
         cluster.install_snapshot(1, term, config);
         let replies = Vec::from_iter(cluster.replies.into_values());
@@ -852,7 +863,7 @@ fn installed_snapshot_resolves_direct_commands() {
     }
     let mut cluster = Cluster::with_leader(3, Params::PAPER);
     cluster.submit(1, Command::Write { key: 0, value: 7 });
-    cluster.install_snapshot(1, 2, Config { index: 5, ..cluster.server(1).config });
+    cluster.install_snapshot(1, 2, MembershipConfig { index: 5, ..cluster.server(1).config });
     assert!(cluster.replies.into_values().eq([Reply::Covered]));
 }
 

@@ -41,7 +41,7 @@ pub struct BranchStorage {
 
 /// A marker snapshot whose incoming channels are still being recorded.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Recording {
+pub struct SnapshotInProgress {
     /// The local state and the channel contents recorded so far.
     pub checkpoint: Checkpoint,
     /// The peers whose marker has not arrived.
@@ -60,7 +60,7 @@ pub struct CheckpointRound {
 
 /// A branch's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Branch {
+pub struct BankBranch {
     /// The current application state.
     pub account: Account,
     /// The durable state, including writes still in progress.
@@ -76,14 +76,14 @@ pub struct Branch {
     #[serde(rename = "held")]
     pub deferred: Vec<(NodeId, Message)>,
     /// The marker snapshot in progress, if any.
-    pub recording: Option<Recording>,
+    pub recording: Option<SnapshotInProgress>,
     /// The checkpoint round in progress. Only the coordinator has one.
     pub round: Option<CheckpointRound>,
     /// Whether the retransmission timer is running.
     pub will_retry: bool,
 }
 
-impl Branch {
+impl BankBranch {
     pub(super) fn boot(saved: BranchStorage, fx: &mut Fx<'_>) -> Self {
         let account = Account::new(fx.node_config().peers());
         let mut branch = Self { account, saved, ..Self::default() };
@@ -381,7 +381,7 @@ impl Branch {
     fn start_snapshot(&mut self, number: u32, fx: &mut Fx<'_>) {
         self.saved.newest = number;
         let open = self.account.links.keys().copied().collect();
-        self.recording = Some(Recording { checkpoint: self.new_checkpoint(number), open });
+        self.recording = Some(SnapshotInProgress { checkpoint: self.new_checkpoint(number), open });
         self.persist(true, fx);
         fx.note(Note::Recorded { number });
         for (&peer, link) in &self.account.links {
@@ -414,8 +414,9 @@ impl Branch {
     /// Returns whether a transfer was sent after a marker that has not arrived. Such a transfer is dropped
     /// and retransmitted later.
     fn overtakes_marker(&self, from: NodeId, after_checkpoint: u32, fx: &Fx<'_>) -> bool {
-        let is_awaited =
-            |entry: &Recording| entry.checkpoint.number == after_checkpoint && entry.open.contains(&from);
+        let is_awaited = |entry: &SnapshotInProgress| {
+            entry.checkpoint.number == after_checkpoint && entry.open.contains(&from)
+        };
         fx.params().method == CheckpointMethod::Markers
             && fx.params().is_enabled(Rule::MarkerFirst)
             && (after_checkpoint > self.saved.newest || self.recording.as_ref().is_some_and(is_awaited))

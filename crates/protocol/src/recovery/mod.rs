@@ -23,7 +23,7 @@ mod note;
 mod tests;
 
 pub use account::{Account, Checkpoint, Event, ProcessedOrder, TransferTotals};
-pub use branch::{Branch, BranchStorage, CheckpointRound, Recording};
+pub use branch::{BankBranch, BranchStorage, CheckpointRound, SnapshotInProgress};
 pub use client::Client;
 use faultscope_core::{DisabledRules, Effects, Input, Protocol, rules};
 pub use message::{CheckpointReport, Message, Order, Reply, Timer};
@@ -121,7 +121,7 @@ pub struct Stable {
 #[serde(rename_all = "lowercase")]
 pub enum Bank {
     /// A branch, which holds an account.
-    Branch(Box<Branch>),
+    Branch(Box<BankBranch>),
     /// A client at a cash machine. It represents the outside world, which cannot be rolled back.
     Client(Client),
 }
@@ -141,7 +141,7 @@ impl Protocol for Bank {
         if fx.id().is_client() {
             Self::Client(Client::boot(&stable))
         } else {
-            Self::Branch(Box::new(Branch::boot(stable.saved, fx)))
+            Self::Branch(Box::new(BankBranch::boot(stable.saved, fx)))
         }
     }
 

@@ -35,7 +35,7 @@ impl Cluster {
         Self::new(Params { without, method, ..Params::default() }, &[(3, 0)], 2)
     }
 
-    fn branch(&self, number: u16) -> &Branch {
+    fn branch(&self, number: u16) -> &BankBranch {
         match self.node(n(number)) {
             Bank::Branch(branch) => branch,
             Bank::Client(_) => panic!("n{number} is not a branch"),

@@ -27,7 +27,7 @@ pub use manager::Manager;
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
-pub use server::{PrimaryState, Progress, Row, Server};
+pub use server::{LatestClientWrite, PrimaryState, Server, StandbyProgress};
 
 /// The role of a data server.
 pub const SERVER: u8 = 1;

@@ -15,7 +15,7 @@ const MAX_BATCH_RECORDS: usize = 32;
 
 /// A client's latest applied write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Row {
+pub struct LatestClientWrite {
     /// The write's ID.
     pub write: Write,
     /// The LSN of the write.
@@ -24,7 +24,7 @@ pub struct Row {
 
 /// The primary's view of a standby's progress.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Progress {
+pub struct StandbyProgress {
     /// Whether the standby has responded in this epoch.
     pub is_known: bool,
     /// The last LSN sent.
@@ -37,7 +37,7 @@ pub struct Progress {
     pub applied: u64,
 }
 
-impl Progress {
+impl StandbyProgress {
     /// Returns whether the primary still awaits an acknowledgement of `end`, at any level up to `confirm`. Such an
     /// acknowledgement may have been lost, and the standby repeats it only in response to another message.
     fn is_behind(&self, end: u64, confirm: ConfirmLevel) -> bool {
@@ -52,9 +52,9 @@ pub struct PrimaryState {
     #[serde(rename = "since")]
     pub epoch_start_lsn: u64,
     /// The progress of each standby.
-    pub standbys: VecMap<NodeId, Progress>,
+    pub standbys: VecMap<NodeId, StandbyProgress>,
     /// The writes awaiting confirmation, oldest first, with their clients.
-    pub waiting: Vec<(NodeId, Row)>,
+    pub waiting: Vec<(NodeId, LatestClientWrite)>,
     /// Whether the primary has fallen back to asynchronous replication.
     pub is_degraded: bool,
 }
@@ -73,7 +73,7 @@ pub struct Server {
     /// The last applied LSN.
     pub applied: u64,
     /// The state visible to reads, by client.
-    pub rows: VecMap<NodeId, Row>,
+    pub rows: VecMap<NodeId, LatestClientWrite>,
     /// The primary's state, or `None` on a standby.
     pub leading: Option<PrimaryState>,
     /// Whether a snapshot request is outstanding.
@@ -127,7 +127,7 @@ impl Server {
             }
             Message::Replicate { epoch, prev, records } => self.on_replicate(from, epoch, prev, &records, fx),
             Message::Ack { epoch, written, flushed, applied } if epoch == self.epoch => {
-                let reported = Progress { is_known: true, sent: written, written, flushed, applied };
+                let reported = StandbyProgress { is_known: true, sent: written, written, flushed, applied };
                 self.on_ack(from, reported, fx);
             }
             Message::Missing { epoch, last } if epoch == self.epoch => self.on_missing(from, last, fx),
@@ -164,7 +164,7 @@ impl Server {
     fn become_primary(&mut self, fx: &mut Fx<'_>) {
         let current_epoch = self.log.iter().rev().take_while(|(_, record)| record.epoch == self.epoch);
         let epoch_start_lsn = current_epoch.last().map_or(0, |(lsn, _)| lsn);
-        let sent = Progress { sent: self.log.end(), ..Progress::default() };
+        let sent = StandbyProgress { sent: self.log.end(), ..StandbyProgress::default() };
         let others = fx.params().servers().filter(|&server| server != fx.id());
         let standbys = others.map(|standby| (standby, sent)).collect();
         self.leading =
@@ -190,7 +190,7 @@ impl Server {
             Some(row) if row.write == write => row,
             _ => {
                 self.append(Some(write), fx);
-                Row { write, lsn: self.log.end() }
+                LatestClientWrite { write, lsn: self.log.end() }
             }
         };
         let Some(leading) = &mut self.leading else { return };
@@ -235,7 +235,7 @@ impl Server {
             return;
         }
         let end = self.log.end();
-        let is_behind = |progress: &Progress| progress.is_behind(end, fx.params().confirm);
+        let is_behind = |progress: &StandbyProgress| progress.is_behind(end, fx.params().confirm);
         if self.leading.iter().any(|leading| leading.standbys.values().any(is_behind)) {
             fx.set_timer(Timer::Resend, fx.params().resend_us);
         }
@@ -260,9 +260,9 @@ impl Server {
         self.schedule_resend(fx);
     }
 
-    fn on_ack(&mut self, from: NodeId, reported: Progress, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, from: NodeId, reported: StandbyProgress, fx: &mut Fx<'_>) {
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
-        *progress = Progress {
+        *progress = StandbyProgress {
             is_known: true,
             sent: progress.sent.max(reported.sent),
             written: progress.written.max(reported.written),
@@ -290,7 +290,7 @@ impl Server {
         let Some(leading) = &mut self.leading else { return };
         let candidates = usize::from(params.sync_candidates).min(leading.standbys.len());
         let needed = usize::from(params.wait_for).min(candidates);
-        let confirmed_lsn = |progress: &Progress| match params.confirm {
+        let confirmed_lsn = |progress: &StandbyProgress| match params.confirm {
             ConfirmLevel::Written => progress.written,
             ConfirmLevel::Flushed => progress.flushed,
             ConfirmLevel::Applied => progress.applied,
@@ -309,7 +309,7 @@ impl Server {
         if leading.waiting.is_empty() {
             fx.cancel_timer(Timer::Degrade);
         }
-        for (client, Row { write, .. }, standbys) in done {
+        for (client, LatestClientWrite { write, .. }, standbys) in done {
             fx.note(Note::Acknowledged { write, standbys: standbys as u64 });
             fx.send(client, Message::Written { write, is_local: false });
         }
@@ -406,7 +406,7 @@ impl Server {
         let last = self.log.end().min(lsn);
         for lsn in self.applied + 1..=last {
             if let Some(write) = self.log.get(lsn).and_then(|record| record.write) {
-                self.rows.insert(write.client, Row { write, lsn });
+                self.rows.insert(write.client, LatestClientWrite { write, lsn });
             }
         }
         self.applied = self.applied.max(last);

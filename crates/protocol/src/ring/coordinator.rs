@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::message::{Message, Note, RejectReason, Reply, Timer};
 use super::store::Store;
-use super::view::{Change, ChangeKind, Membership, Phase, View};
+use super::view::{ChangeKind, Membership, MembershipChange, Phase, View};
 use super::{Ring, Rule, coordinator_id};
 
 type Fx<'a> = Effects<'a, Ring>;
@@ -47,8 +47,8 @@ impl ViewCoordinator {
 enum Transition {
     Start(ChangeKind, NodeId),
     Skip,
-    Switch(Change),
-    Finish(Change),
+    Switch(MembershipChange),
+    Finish(MembershipChange),
 }
 
 impl Store {
@@ -194,16 +194,16 @@ impl Store {
                 let is_naive = !fx.params().algorithm.copies_first();
                 let at_once = is_naive || !fx.params().is_enabled(Rule::CopyThenSwitch);
                 let phase = if at_once { Phase::Move } else { Phase::Copy };
-                next.change = Some(Change { kind, node, phase });
+                next.change = Some(MembershipChange { kind, node, phase });
                 self.install_view(next, fx);
                 fx.note(Note::ChangeStarted { kind, node, at_once });
             }
             Transition::Switch(change) => {
-                next.change = Some(Change { phase: Phase::Switch, ..change });
+                next.change = Some(MembershipChange { phase: Phase::Switch, ..change });
                 self.install_view(next, fx);
                 fx.note(Note::ReadsSwitched { node: change.node });
             }
-            Transition::Finish(Change { kind, node, .. }) => {
+            Transition::Finish(MembershipChange { kind, node, .. }) => {
                 next.change = None;
                 next.members = self.view.members_next().to_vec();
                 next.slots = self.view.slots_next();

@@ -67,10 +67,12 @@ pub use coordinator::ViewCoordinator;
 use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 pub use names::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
-use placement::{Algorithm, Placement, Proxy, Scheme};
+use placement::{Algorithm, Placement, PlacementScheme, Proxy};
 use serde::Serialize;
 pub use store::{Items, OutgoingTransfer, Store};
-pub use view::{Change, ChangeKind, InitialViewCache, KeyTransfer, Membership, Phase, SlotTable, View};
+pub use view::{
+    ChangeKind, InitialViewCache, KeyTransfer, Membership, MembershipChange, Phase, SlotTable, View,
+};
 
 rules! {
     /// The rules of placement and membership changes.
@@ -165,8 +167,8 @@ impl Params {
     }
 
     /// Returns the placement algorithm with its parameters.
-    pub fn scheme(&self) -> Scheme {
-        Scheme {
+    pub fn scheme(&self) -> PlacementScheme {
+        PlacementScheme {
             algorithm: self.algorithm,
             virtual_nodes: self.virtual_nodes,
             hashed_keys: self.hashed_keys,
@@ -332,14 +334,14 @@ pub fn newest_view<'a>(nodes: impl IntoIterator<Item = &'a Ring>) -> Option<&'a 
 
 /// The progress of the current key migration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Progress {
+pub struct MigrationProgress {
     /// The number of key copies required.
     pub total: u32,
     /// The number of copies that have arrived.
     pub arrived: u32,
 }
 
-impl Progress {
+impl MigrationProgress {
     /// Counts the transfers of `view` that match `include`, looking up each recipient's keys with `store`.
     ///
     /// A crashed recipient counts as empty unless `store` returns its disk contents.

@@ -1,6 +1,6 @@
 //! Pure algorithms that map keys to named nodes, used by both the protocol and the CLI.
 //!
-//! Placement has two steps. [`Scheme::position`] maps a key to a number, independently of the nodes.
+//! Placement has two steps. [`PlacementScheme::position`] maps a key to a number, independently of the nodes.
 //! [`Placement::owner`] and [`Placement::replicas`] then map that number to nodes. To add an algorithm, add
 //! an [`Algorithm`] variant and handle it in both steps.
 //!
@@ -68,7 +68,7 @@ pub enum Algorithm {
     /// from others without moving any between them.
     Jump,
     /// Consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, SODA 2018): like
-    /// [`Algorithm::Ring`], but no node owns more than [`Scheme::bound`] keys.
+    /// [`Algorithm::Ring`], but no node owns more than [`PlacementScheme::bound`] keys.
     ///
     /// Existing keys are placed in list order. A key whose node is full, including any key added later, goes
     /// to the next node clockwise with spare capacity. Additional replicas go to the next nodes clockwise
@@ -129,7 +129,7 @@ impl Algorithm {
         !matches!(self, Self::ModN | Self::Mod360 | Self::OffByRing | Self::ByPosition)
     }
 
-    /// Returns whether the algorithm uses [`Scheme::virtual_nodes`].
+    /// Returns whether the algorithm uses [`PlacementScheme::virtual_nodes`].
     pub const fn has_virtual_nodes(self) -> bool {
         matches!(self, Self::Ring | Self::BoundedLoad | Self::ByPosition | Self::Unmixed)
     }
@@ -173,11 +173,11 @@ pub const DEFAULT_BOUND_PERCENT: u32 = 125;
 
 /// A placement algorithm with its parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Scheme {
+pub struct PlacementScheme {
     /// The placement algorithm.
     pub algorithm: Algorithm,
     /// The number of points per node for [`Algorithm::Ring`] and related algorithms, from 1 to
-    /// [`Scheme::MAX_VIRTUAL_NODES`].
+    /// [`PlacementScheme::MAX_VIRTUAL_NODES`].
     pub virtual_nodes: u32,
     /// Whether [`Algorithm::ModN`] hashes decimal keys instead of using their numeric value.
     pub hashed_keys: bool,
@@ -187,13 +187,13 @@ pub struct Scheme {
     pub proxy: Proxy,
 }
 
-impl Default for Scheme {
+impl Default for PlacementScheme {
     fn default() -> Self {
         Self::new(Algorithm::default())
     }
 }
 
-impl Scheme {
+impl PlacementScheme {
     /// The maximum number of points per node. Larger values are clamped.
     pub const MAX_VIRTUAL_NODES: u32 = 4096;
 
@@ -262,7 +262,7 @@ impl Scheme {
 
 /// A virtual node: one point on the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Point {
+pub struct VirtualNode {
     /// The inclusive end of the arc that the point owns.
     pub position: u64,
     /// The index of the owning node.
@@ -276,9 +276,9 @@ pub struct Point {
 /// Names should be distinct. Duplicates are treated as separate nodes, distinguished by index.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Placement {
-    scheme: Scheme,
+    scheme: PlacementScheme,
     nodes: Vec<String>,
-    points: Vec<Point>,
+    points: Vec<VirtualNode>,
     #[serde(rename = "settled")]
     bounded: BoundedAssignment,
 }
@@ -293,7 +293,7 @@ struct BoundedAssignment {
 
 impl Placement {
     /// Creates a placement over `nodes`, indexed in the given order.
-    pub fn new(scheme: Scheme, nodes: impl IntoIterator<Item = impl Into<String>>) -> Self {
+    pub fn new(scheme: PlacementScheme, nodes: impl IntoIterator<Item = impl Into<String>>) -> Self {
         let nodes: Vec<String> = nodes.into_iter().map(Into::into).collect();
         let positions = (1..).zip(&nodes).map(|(ordinal, name)| scheme.node_points(ordinal, name)).collect();
         let count = nodes.len() as u64;
@@ -312,7 +312,7 @@ impl Placement {
     pub fn ketama(nodes: Vec<(String, u32)>) -> Self {
         let positions = nodes.iter().map(|(name, digests)| ketama_node_points(name, *digests)).collect();
         let names = nodes.into_iter().map(|(name, _)| name).collect();
-        Self::with_points(Scheme::new(Algorithm::Ketama), names, positions)
+        Self::with_points(PlacementScheme::new(Algorithm::Ketama), names, positions)
     }
 
     /// Assigns hash slots to `owners`, starting at slot 0, with one point at the end of each contiguous
@@ -370,12 +370,16 @@ impl Placement {
     }
 
     /// Creates a placement from each node's explicit point positions.
-    pub fn with_points(scheme: Scheme, nodes: Vec<String>, positions: Vec<Vec<u64>>) -> Self {
+    pub fn with_points(scheme: PlacementScheme, nodes: Vec<String>, positions: Vec<Vec<u64>>) -> Self {
         let mut points = Vec::new();
         for (node, positions) in (0u32..).zip(positions) {
-            points.extend((0u32..).zip(positions).map(|(number, position)| Point { position, node, number }));
+            points.extend((0u32..).zip(positions).map(|(number, position)| VirtualNode {
+                position,
+                node,
+                number,
+            }));
         }
-        let name = |point: &Point| nodes.get(point.node as usize);
+        let name = |point: &VirtualNode| nodes.get(point.node as usize);
         sort_by(&mut points, |a, b| {
             a.position.cmp(&b.position).then_with(|| name(a).cmp(&name(b))).then_with(|| a.cmp(b))
         });
@@ -419,7 +423,7 @@ impl Placement {
     }
 
     /// Returns the algorithm and its parameters.
-    pub fn scheme(&self) -> Scheme {
+    pub fn scheme(&self) -> PlacementScheme {
         self.scheme
     }
 
@@ -430,7 +434,7 @@ impl Placement {
 
     /// Returns the points in ring order. Rendezvous has one per node, and jump and modulo algorithms have
     /// none.
-    pub fn points(&self) -> &[Point] {
+    pub fn points(&self) -> &[VirtualNode] {
         &self.points
     }
 
@@ -597,7 +601,7 @@ impl Placement {
 
 /// A key that changed owner.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Moved<K, N> {
+pub struct MovedKey<K, N> {
     /// The key that moved.
     pub key: K,
     /// The previous owner.
@@ -610,17 +614,17 @@ pub struct Moved<K, N> {
 pub fn moved<K: Ord + Clone, N: PartialEq + Clone>(
     before: &BTreeMap<K, N>,
     after: &BTreeMap<K, N>,
-) -> Vec<Moved<K, N>> {
+) -> Vec<MovedKey<K, N>> {
     let changed = |(key, from): (&K, &N)| {
         let to = after.get(key).filter(|&to| to != from)?;
-        Some(Moved { key: key.clone(), from: from.clone(), to: to.clone() })
+        Some(MovedKey { key: key.clone(), from: from.clone(), to: to.clone() })
     };
     before.iter().filter_map(changed).collect()
 }
 
 /// Load balance statistics in fixed-point integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Balance {
+pub struct BalanceStats {
     /// The number of nodes.
     pub nodes: u32,
     /// The sum of all loads.
@@ -640,7 +644,7 @@ pub struct Balance {
     pub variation_ppm: u64,
 }
 
-impl Balance {
+impl BalanceStats {
     /// Computes statistics from per-node key counts or ring shares. Supports fewer than 2²⁰ nodes.
     pub fn from_loads(loads: &[u64]) -> Self {
         let nodes = loads.len() as u128;
@@ -671,7 +675,7 @@ fn variation_ppm(loads: &[u64], total: u128) -> u64 {
 }
 
 /// Returns a rendezvous sort key, lowest for the winner: the complemented score, then the node index.
-fn rendezvous_rank(point: &Point, key: u64) -> (u64, u32) {
+fn rendezvous_rank(point: &VirtualNode, key: u64) -> (u64, u32) {
     (!mix(point.position ^ key), point.node)
 }
 

@@ -517,7 +517,7 @@ fn dead_nodes_are_excluded_from_reads_writes_and_transfers() {
     let params = Params { replication_factor: 3, ..small_params(Algorithm::Ring) };
     let members = vec![n(1), n(2), n(3), n(4), n(5)];
     for phase in [Phase::Copy, Phase::Switch] {
-        let change = Change { kind: ChangeKind::Remove, node: n(3), phase };
+        let change = MembershipChange { kind: ChangeKind::Remove, node: n(3), phase };
         let dead = faultscope_core::collections::VecSet::from([n(3), n(4)]);
         let (members, change) = (members.clone(), Some(change));
         let view = View::new(&params, 2, Membership { members, dead, change, ..Membership::default() });
@@ -563,7 +563,7 @@ fn views_report_migration_progress() {
     }
     let view = newest_view(cluster.nodes.values().filter_map(|slot| slot.machine.as_ref())).unwrap().clone();
     let items = |node| cluster.nodes[&node].machine.as_ref().and_then(Ring::as_store).map(Store::items);
-    let progress = Progress::measure(&view, |transfer| transfer.to == n(9), items);
+    let progress = MigrationProgress::measure(&view, |transfer| transfer.to == n(9), items);
     assert!(progress.arrived > 0 && progress.arrived < progress.total, "{progress:?}");
     assert_eq!(progress.total as usize, view.all_transfers().len());
     assert_eq!(view.placement_next().points().len(), 90);

@@ -12,7 +12,7 @@ use faultscope_core::{NodeConfig, NodeId};
 use serde::Serialize;
 
 use super::names::{FIRST_NAMED_KEY, key_index, key_name};
-use super::placement::{Algorithm, Moved, Placement, Point, Proxy, Scheme};
+use super::placement::{Algorithm, MovedKey, Placement, PlacementScheme, Proxy, VirtualNode};
 use super::{Params, Rule};
 
 /// The type of a membership change.
@@ -42,7 +42,7 @@ pub enum Phase {
 
 /// A membership change in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Change {
+pub struct MembershipChange {
     /// The type of change.
     pub kind: ChangeKind,
     /// The node that is joining, leaving or being removed.
@@ -61,13 +61,13 @@ pub struct View {
     #[serde(flatten)]
     membership: Membership,
     #[serde(skip)]
-    tables: Memo<Tables>,
+    tables: CachedValue<PlacementTables>,
 }
 
 /// A cache of a run's initial view, which costs more to build than thousands of steps. A clone starts empty,
 /// since the parameters that the view derives from may then change.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct InitialViewCache(Memo<OnceLock<Arc<View>>>);
+pub struct InitialViewCache(CachedValue<OnceLock<Arc<View>>>);
 
 impl Clone for InitialViewCache {
     fn clone(&self) -> Self {
@@ -87,7 +87,7 @@ pub struct Membership {
     /// request cannot readmit them.
     pub retired: VecSet<NodeId>,
     /// The pending change, if any.
-    pub change: Option<Change>,
+    pub change: Option<MembershipChange>,
     /// The assignment of hash slots to members.
     #[serde(skip_serializing_if = "SlotTable::is_empty")]
     pub slots: SlotTable,
@@ -109,7 +109,7 @@ impl SlotTable {
         if placement.scheme().algorithm != Algorithm::Slots {
             return Self::default();
         }
-        let run = |point: &Point| Some((point.position, *members.get(point.node as usize)?));
+        let run = |point: &VirtualNode| Some((point.position, *members.get(point.node as usize)?));
         Self(placement.points().iter().filter_map(run).collect())
     }
 
@@ -130,8 +130,8 @@ impl Hash for SlotTable {
 }
 
 /// Key placement before and after the pending change.
-struct Tables {
-    scheme: Scheme,
+struct PlacementTables {
+    scheme: PlacementScheme,
     replication_factor: u32,
     /// Whether replicas are the next distinct nodes rather than the owners of the next points.
     on_distinct_nodes: bool,
@@ -188,7 +188,7 @@ impl View {
             membership.slots.placement(params, members)
         };
         let next = membership.change.map(|change| apply_change(members, change));
-        let tables = Tables {
+        let tables = PlacementTables {
             scheme: params.scheme(),
             replication_factor: params.replication_factor.max(1),
             on_distinct_nodes: params.is_enabled(Rule::DistinctNodes),
@@ -200,7 +200,7 @@ impl View {
             moves: OnceLock::new(),
             replicas: Default::default(),
         };
-        Arc::new(Self { version, membership, tables: Memo(tables) })
+        Arc::new(Self { version, membership, tables: CachedValue(tables) })
     }
 
     /// Returns the view number, starting at 1.
@@ -229,7 +229,7 @@ impl View {
     }
 
     /// Returns the pending change, if any.
-    pub fn change(&self) -> Option<Change> {
+    pub fn change(&self) -> Option<MembershipChange> {
         self.membership.change
     }
 
@@ -343,10 +343,10 @@ impl View {
     }
 
     /// Returns the preloaded keys whose read owner differs in `after`.
-    pub fn owners_changed(&self, after: &Self) -> Vec<Moved<u32, NodeId>> {
+    pub fn owners_changed(&self, after: &Self) -> Vec<MovedKey<u32, NodeId>> {
         let change = |key| {
             let (from, to) = (self.owner(key)?, after.owner(key)?);
-            (from != to).then_some(Moved { key, from, to })
+            (from != to).then_some(MovedKey { key, from, to })
         };
         self.tables.0.keys.clone().filter_map(change).collect()
     }
@@ -414,7 +414,7 @@ impl View {
 }
 
 /// Returns the members after `change` completes.
-fn apply_change(members: &[NodeId], change: Change) -> Vec<NodeId> {
+fn apply_change(members: &[NodeId], change: MembershipChange) -> Vec<NodeId> {
     let mut members = members.to_vec();
     members.retain(|&member| member != change.node);
     if change.kind == ChangeKind::Join {
@@ -425,35 +425,35 @@ fn apply_change(members: &[NodeId], change: Change) -> Vec<NodeId> {
 
 /// A derived value that is ignored by comparison, hashing and formatting.
 #[derive(Default)]
-struct Memo<T>(T);
+struct CachedValue<T>(T);
 
-impl<T> fmt::Debug for Memo<T> {
+impl<T> fmt::Debug for CachedValue<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("..")
     }
 }
 
-impl<T> PartialEq for Memo<T> {
+impl<T> PartialEq for CachedValue<T> {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl<T> Eq for Memo<T> {}
+impl<T> Eq for CachedValue<T> {}
 
-impl<T> PartialOrd for Memo<T> {
+impl<T> PartialOrd for CachedValue<T> {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl<T> Ord for Memo<T> {
+impl<T> Ord for CachedValue<T> {
     fn cmp(&self, _: &Self) -> Ordering {
         Ordering::Equal
     }
 }
 
-impl<T> Hash for Memo<T> {
+impl<T> Hash for CachedValue<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
@@ -461,7 +461,7 @@ impl<T> Hash for Memo<T> {
 ///
 /// The function is pure. The positions of preloaded keys are cached in blocks for the life of the process,
 /// because they are needed constantly and a hash costs as much as a lookup.
-pub(super) fn key_position(scheme: Scheme, key: u32) -> u64 {
+pub(super) fn key_position(scheme: PlacementScheme, key: u32) -> u64 {
     const BLOCK: u32 = 256;
     const BLOCKS: usize = (FIRST_NAMED_KEY + Params::MAX_KEYS).div_ceil(BLOCK) as usize;
     type Blocks = [OnceLock<Vec<u64>>; BLOCKS];
@@ -472,7 +472,8 @@ pub(super) fn key_position(scheme: Scheme, key: u32) -> u64 {
     static SLOTS: Blocks = [const { OnceLock::new() }; BLOCKS];
 
     // Mod-n shares the ring's cache, so it must hash every key of a block.
-    let compute = |key: u32| Scheme { hashed_keys: true, ..scheme }.position(&key_name(key), key_index(key));
+    let compute =
+        |key: u32| PlacementScheme { hashed_keys: true, ..scheme }.position(&key_name(key), key_index(key));
     if scheme.proxy != Proxy::None {
         return compute(key); // The proxy hashes are too cheap to cache.
     }

@@ -4,7 +4,7 @@
 //! No locks are held between steps. If a step is rejected, compensating transactions undo the earlier ones.
 //! Intermediate states are visible, so a saga gives up isolation.
 //!
-//! [`Style`] selects how steps are coordinated: by a central order service (orchestration), by events between
+//! [`CoordinationStyle`] selects how steps are coordinated: by a central order service (orchestration), by events between
 //! services (choreography), by reserving first (try-confirm-cancel, TCC), or by eventual delivery of steps
 //! that cannot be rejected after payment (outbox).
 //!
@@ -78,7 +78,7 @@ rules! {
 /// The way an order's steps are coordinated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Style {
+pub enum CoordinationStyle {
     /// The order service requests each step in turn.
     #[default]
     Orchestrated,
@@ -94,7 +94,7 @@ pub enum Style {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Params {
     /// The coordination pattern to run.
-    pub style: Style,
+    pub style: CoordinationStyle,
     /// The disabled rules.
     pub without: DisabledRules,
     /// Number of sellers per trip.
@@ -116,7 +116,7 @@ pub struct Params {
 impl Default for Params {
     fn default() -> Self {
         Self {
-            style: Style::Orchestrated,
+            style: CoordinationStyle::Orchestrated,
             without: DisabledRules(0),
             sellers: 2,
             money: 900,

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::message::{Message, Reply, StepAction, StepResult, Timer};
 use super::note::Note;
-use super::{Fx, Order, Rule, Saga, Style};
+use super::{CoordinationStyle, Fx, Order, Rule, Saga};
 
 /// The progress of one order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -93,9 +93,9 @@ impl OrderService {
         }
         let mut pending = fx.params().steps(order);
         let action = match fx.params().style {
-            Style::Orchestrated => StepAction::Execute,
-            Style::Tcc => StepAction::Try,
-            Style::Choreographed | Style::Outbox => {
+            CoordinationStyle::Orchestrated => StepAction::Execute,
+            CoordinationStyle::Tcc => StepAction::Try,
+            CoordinationStyle::Choreographed | CoordinationStyle::Outbox => {
                 pending.truncate(1);
                 StepAction::Publish
             }
@@ -183,7 +183,7 @@ impl OrderService {
             }
             StepAction::Publish => {
                 fx.cancel_timer(Timer::Retry(order));
-                if fx.params().style == Style::Outbox {
+                if fx.params().style == CoordinationStyle::Outbox {
                     // The remaining steps cannot be rejected, so success is certain.
                     self.send_outcome(order, true, fx);
                 } else {

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, StepAction, StepResult, Timer};
 use super::note::Note;
-use super::{Fx, ORDER_SERVICE, Order, PAYMENT, Rule, Saga, Style};
+use super::{CoordinationStyle, Fx, ORDER_SERVICE, Order, PAYMENT, Rule, Saga};
 
 /// Number of recent account entries kept for display.
 const ENTRIES_MAX: usize = 8;
@@ -161,7 +161,7 @@ impl Service {
     /// Executes this service's step and notifies the next service, or the previous one on rejection.
     fn on_step_done(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
         let amount = fx.params().amount(order, fx.id());
-        let cannot_reject = fx.params().style == Style::Outbox && from != ORDER_SERVICE;
+        let cannot_reject = fx.params().style == CoordinationStyle::Outbox && from != ORDER_SERVICE;
         if cannot_reject && self.state(order).is_none() && !self.can_fulfill(amount) {
             // Withhold the acknowledgement so that the event is retried.
             return;

@@ -12,11 +12,11 @@ fn new_cluster(params: Params) -> TestCluster<Saga> {
     TestCluster::new(params, &roles, 3)
 }
 
-fn with_style(style: Style) -> Params {
+fn with_style(style: CoordinationStyle) -> Params {
     Params { style, ..Params::default() }
 }
 
-fn without(style: Style, rule: Rule) -> Params {
+fn without(style: CoordinationStyle, rule: Rule) -> Params {
     Params { without: DisabledRules(1 << rule as u64), ..with_style(style) }
 }
 
@@ -35,7 +35,12 @@ impl TestCluster<Saga> {
     }
 }
 
-const STYLES: [Style; 4] = [Style::Orchestrated, Style::Choreographed, Style::Tcc, Style::Outbox];
+const STYLES: [CoordinationStyle; 4] = [
+    CoordinationStyle::Orchestrated,
+    CoordinationStyle::Choreographed,
+    CoordinationStyle::Tcc,
+    CoordinationStyle::Outbox,
+];
 
 #[test]
 fn booking_and_return_succeed_in_every_style() {
@@ -57,7 +62,7 @@ fn booking_and_return_succeed_in_every_style() {
 
 #[test]
 fn rejection_rolls_back_earlier_steps() {
-    for style in [Style::Orchestrated, Style::Choreographed, Style::Tcc] {
+    for style in [CoordinationStyle::Orchestrated, CoordinationStyle::Choreographed, CoordinationStyle::Tcc] {
         let mut cluster = new_cluster(Params { rooms: 0, ..with_style(style) });
         let op = cluster.command(c(1), Command::Book);
         cluster.advance_by(50_000);
@@ -69,7 +74,7 @@ fn rejection_rolls_back_earlier_steps() {
             .filter(|(_, note)| note.name() == "compensated")
             .map(|(id, _)| *id)
             .collect();
-        let reversed = if style == Style::Tcc { vec![] } else { vec![n(3), n(2)] };
+        let reversed = if style == CoordinationStyle::Tcc { vec![] } else { vec![n(3), n(2)] };
         assert_eq!(compensated, reversed, "{style:?}: compensation should run in reverse");
     }
 }
@@ -83,8 +88,8 @@ fn duplicate_refund_requires_idempotence() {
         cluster.inject_message(n(1), n(2), Message::Compensate { order: BOOK, step: 1 });
         cluster.service(2).balance
     };
-    assert_eq!(refunded(with_style(Style::Orchestrated)), 900);
-    assert_eq!(refunded(without(Style::Orchestrated, Rule::Idempotence)), 1_200);
+    assert_eq!(refunded(with_style(CoordinationStyle::Orchestrated)), 900);
+    assert_eq!(refunded(without(CoordinationStyle::Orchestrated, Rule::Idempotence)), 1_200);
 }
 
 #[test]
@@ -98,9 +103,9 @@ fn failed_compensation_is_retried() {
         cluster.advance_by(300_000);
         (cluster.replies.get(&op).copied(), cluster.service(2).balance)
     };
-    assert_eq!(ended(with_style(Style::Orchestrated)), (Some(Reply::Undone), 900));
-    assert_eq!(ended(with_style(Style::Choreographed)), (Some(Reply::Undone), 900));
-    assert_eq!(ended(without(Style::Orchestrated, Rule::RetryCompensation)), (None, 600));
+    assert_eq!(ended(with_style(CoordinationStyle::Orchestrated)), (Some(Reply::Undone), 900));
+    assert_eq!(ended(with_style(CoordinationStyle::Choreographed)), (Some(Reply::Undone), 900));
+    assert_eq!(ended(without(CoordinationStyle::Orchestrated, Rule::RetryCompensation)), (None, 600));
 }
 
 #[test]
@@ -135,13 +140,13 @@ fn try_after_cancel_reserves_nothing() {
         late.into_iter().for_each(|envelope| cluster.deliver(envelope));
         (cluster.service(2).balance, cluster.service(2).holds.len())
     };
-    assert_eq!(held(with_style(Style::Tcc)), (900, 0));
-    assert_eq!(held(without(Style::Tcc, Rule::LateTry)), (600, 1));
+    assert_eq!(held(with_style(CoordinationStyle::Tcc)), (900, 0));
+    assert_eq!(held(without(CoordinationStyle::Tcc, Rule::LateTry)), (600, 1));
 }
 
 #[test]
 fn outbox_replies_before_remaining_steps_finish() {
-    let mut cluster = new_cluster(with_style(Style::Outbox));
+    let mut cluster = new_cluster(with_style(CoordinationStyle::Outbox));
     cluster.crash(n(4));
     let op = cluster.command(c(1), Command::Book);
     cluster.advance_by(500_000);
@@ -165,7 +170,7 @@ fn orders_are_atomic_under_random_faults() {
     ];
     let mut undone = 0;
     for (seed, style) in (0..80).zip(STYLES.into_iter().cycle()) {
-        let rooms = if style == Style::Outbox { 3 } else { 1 };
+        let rooms = if style == CoordinationStyle::Outbox { 3 } else { 1 };
         let mut cluster = new_cluster(Params { rooms, ..with_style(style) });
         cluster.rng = TestRng(seed);
         cluster.disk_us = 5_000;

@@ -1,7 +1,7 @@
 //! Converts a path found by the search into a replayable counterexample.
 
-use super::state::{Expansion, State};
-use super::{Edge, ROOT, Search};
+use super::state::{State, TransitionDetails};
+use super::{ROOT, Search, SearchEdge};
 use crate::action::{Action, ActionTime, ScheduledAction};
 use crate::monitor::MonitorStatus;
 use crate::run::Run;
@@ -39,7 +39,7 @@ impl Search {
     }
 
     /// Returns the actions from the start of the search through `edge`.
-    fn actions_to(&self, edge: Edge) -> Vec<(Action, u32)> {
+    fn actions_to(&self, edge: SearchEdge) -> Vec<(Action, u32)> {
         let mut ordinals = vec![edge.ordinal];
         let mut index = edge.parent;
         while index != ROOT {
@@ -48,7 +48,7 @@ impl Search {
             index = parent_edge.parent;
         }
         let mut actions = self.root_actions.clone();
-        let mut scratch = Expansion::default();
+        let mut scratch = TransitionDetails::default();
         let mut state = self.root.clone();
         for ordinal in ordinals.into_iter().rev() {
             let Some(next) = self.successor(&state, ordinal, &mut scratch) else { break };
@@ -58,7 +58,7 @@ impl Search {
         actions
     }
 
-    fn successor(&self, state: &State, ordinal: u32, scratch: &mut Expansion) -> Option<State> {
+    fn successor(&self, state: &State, ordinal: u32, scratch: &mut TransitionDetails) -> Option<State> {
         let mut successors = state.expand(&self.bounds);
         loop {
             let (index, next) = successors.next(scratch)?;

@@ -40,7 +40,7 @@ use std::sync::Arc;
 
 pub use bounds::{Bounds, DiskModel, Limit, StopCondition};
 pub use counterexample::Counterexample;
-use state::{Expansion, State};
+use state::{State, TransitionDetails};
 pub use symmetry::{Asymmetry, Symmetry};
 pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
 use visited::VisitedSet;
@@ -93,7 +93,7 @@ pub struct Search {
     root: State,
     visited: VisitedSet,
     /// The incoming edge of each unique state.
-    edges: Vec<Edge>,
+    edges: Vec<SearchEdge>,
     frontier: VecDeque<FrontierEntry>,
     properties: Vec<CheckedProperty>,
     generated: u64,
@@ -104,12 +104,12 @@ pub struct Search {
     symmetry: Symmetry,
     is_stopped: bool,
     reads_clock: bool,
-    scratch: Expansion,
+    scratch: TransitionDetails,
 }
 
 /// An edge of the search tree: a parent state and the ordinal of one of its successors.
 #[derive(Clone, Copy, Debug)]
-struct Edge {
+struct SearchEdge {
     parent: u32,
     ordinal: u32,
 }
@@ -126,7 +126,7 @@ struct FrontierEntry {
 struct CheckedProperty {
     id: &'static str,
     kind: PropertyKind,
-    discovery: Option<Discovery>,
+    discovery: Option<FoundPath>,
     is_limit_exceeded: bool,
     /// Whether the premise held in any state.
     premise_held: bool,
@@ -134,9 +134,9 @@ struct CheckedProperty {
 
 /// A path that ends in a violation or an example.
 #[derive(Clone)]
-struct Discovery {
+struct FoundPath {
     /// The final edge, or `None` if the property triggered before the search started.
-    edge: Option<Edge>,
+    edge: Option<SearchEdge>,
     depth: u32,
     evidence: Evidence,
 }
@@ -203,7 +203,7 @@ impl Search {
     pub fn new(run: &Run, step: u64, bounds: Bounds) -> Self {
         let (sim_state, prefix) = run.search_start_state(step);
         let (start, start_us) = (sim_state.world.steps(), sim_state.world.now_us());
-        let mut scratch = Expansion::default();
+        let mut scratch = TransitionDetails::default();
         let (mut root, root_actions) = State::root(sim_state, &bounds, &mut scratch);
         let symmetry = enable_symmetry(&mut root, run, &bounds);
         let mut search = Self {
@@ -214,7 +214,7 @@ impl Search {
             start,
             start_us,
             visited: VisitedSet::default(),
-            edges: vec![Edge { parent: ROOT, ordinal: 0 }],
+            edges: vec![SearchEdge { parent: ROOT, ordinal: 0 }],
             frontier: VecDeque::new(),
             generated: 1,
             expanded: 0,
@@ -289,7 +289,7 @@ impl Search {
 
     fn result_for(&self, checked: &CheckedProperty) -> SearchResult {
         let verdict = match &checked.discovery {
-            Some(Discovery { edge: None, evidence, .. }) => SearchVerdict::AlreadyTriggered(evidence.clone()),
+            Some(FoundPath { edge: None, evidence, .. }) => SearchVerdict::AlreadyTriggered(evidence.clone()),
             Some(discovery) => {
                 SearchVerdict::Triggered { depth: discovery.depth, evidence: discovery.evidence.clone() }
             }
@@ -307,7 +307,7 @@ impl Search {
     }
 
     fn estimated_bytes(&self) -> u64 {
-        self.frontier_bytes + self.visited.bytes() + (self.edges.capacity() * size_of::<Edge>()) as u64
+        self.frontier_bytes + self.visited.bytes() + (self.edges.capacity() * size_of::<SearchEdge>()) as u64
     }
 
     fn record_limit(&mut self, limit: Limit) {
@@ -347,9 +347,9 @@ impl Search {
     }
 
     /// Records a successor's property results and enqueues it if it is new.
-    fn visit(&mut self, from: &FrontierEntry, ordinal: u32, mut next: State, scratch: &Expansion) {
+    fn visit(&mut self, from: &FrontierEntry, ordinal: u32, mut next: State, scratch: &TransitionDetails) {
         let depth = from.depth + 1;
-        let edge = Edge { parent: from.index, ordinal };
+        let edge = SearchEdge { parent: from.index, ordinal };
         if scratch.reads_clock && !self.reads_clock {
             self.reads_clock = true;
             self.record_limit(Limit::Clock);
@@ -385,14 +385,14 @@ impl Search {
         }
     }
 
-    fn record_discoveries(&mut self, before: &State, after: &State, edge: Edge, depth: u32) {
+    fn record_discoveries(&mut self, before: &State, after: &State, edge: SearchEdge, depth: u32) {
         if !after.has_property_update {
             return;
         }
         for (id, evidence) in after.newly_triggered(before) {
             let Some(checked) = self.properties.iter_mut().find(|checked| checked.id == id) else { continue };
             if checked.discovery.is_none() {
-                checked.discovery = Some(Discovery { edge: Some(edge), depth, evidence });
+                checked.discovery = Some(FoundPath { edge: Some(edge), depth, evidence });
             }
         }
         for id in after.limit_exceeded_ids() {
@@ -415,7 +415,7 @@ impl Search {
         match self.bounds.stop_condition {
             StopCondition::FirstViolation => {
                 let is_new = |checked: &CheckedProperty| {
-                    matches!(&checked.discovery, Some(Discovery { edge: Some(_), .. }))
+                    matches!(&checked.discovery, Some(FoundPath { edge: Some(_), .. }))
                 };
                 self.properties.iter().any(|checked| checked.kind == PropertyKind::Always && is_new(checked))
             }
@@ -443,7 +443,7 @@ fn enable_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
 fn checked_properties(run: &Run, root: &State, bounds: &Bounds) -> Vec<CheckedProperty> {
     let selected = run.config().properties.iter().filter(|property| bounds.includes_property(property.id));
     let checked = |id, kind| {
-        let discovery = root.evidence(id).map(|evidence| Discovery { edge: None, depth: 0, evidence });
+        let discovery = root.evidence(id).map(|evidence| FoundPath { edge: None, depth: 0, evidence });
         let is_limit_exceeded = root.limit_exceeded_ids().any(|other| other == id);
         CheckedProperty { id, kind, discovery, is_limit_exceeded, premise_held: root.premise_held(id) }
     };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::symmetry::{HashRow, HashTree, Permutations};
 use crate::hash::StableHasher;
 use crate::monitor::Property;
-use crate::node::{Node, Outgoing};
+use crate::node::{HeldOutput, Node};
 use crate::world::World;
 
 /// The hashes of a state's components under every permutation.
@@ -157,21 +157,21 @@ fn outbox_tree(node: &Node, permutations: &Permutations) -> HashTree {
     for (barrier, outgoing) in &node.outbox {
         let write_offset = HashTree::number(barrier.saturating_sub(first));
         match outgoing {
-            Outgoing::Send { to, body } => {
+            HeldOutput::Send { to, body } => {
                 sends.push(HashTree::list(vec![
                     write_offset,
                     permutations.node_leaf(*to),
                     permutations.tree(&body.symmetry_json()),
                 ]));
             }
-            Outgoing::Reply { op, body } => {
+            HeldOutput::Reply { op, body } => {
                 others.push(HashTree::list(vec![
                     write_offset,
                     HashTree::number(1 + op),
                     permutations.tree(&body.symmetry_json()),
                 ]));
             }
-            Outgoing::Note(note) => {
+            HeldOutput::Note(note) => {
                 others.push(HashTree::list(vec![
                     write_offset,
                     HashTree::number(0),

@@ -87,7 +87,7 @@ struct Transition {
 
 /// The details of the latest transition, and buffers reused between transitions.
 #[derive(Default)]
-pub(super) struct Expansion {
+pub(super) struct TransitionDetails {
     step: Step,
     effects: EffectList,
     /// The actions applied, in order: forced choices, the transition itself, then write completions. Each has
@@ -116,7 +116,7 @@ impl State {
     pub(super) fn root(
         sim_state: SimState,
         bounds: &Bounds,
-        scratch: &mut Expansion,
+        scratch: &mut TransitionDetails,
     ) -> (Self, Vec<(Action, u32)>) {
         let is_checked = |property: &Property| {
             property.kind != PropertyKind::Eventually && bounds.includes_property(property.id)
@@ -235,7 +235,7 @@ impl State {
 
     /// Returns the state after `actions` and their immediate consequences, without charging budgets.
     pub(super) fn after(&self, actions: &[Action]) -> Self {
-        let (mut state, mut scratch) = (self.clone(), Expansion::default());
+        let (mut state, mut scratch) = (self.clone(), TransitionDetails::default());
         for action in actions {
             state.apply_action(action, &mut scratch);
             state.flush_replies(&mut scratch);
@@ -355,7 +355,7 @@ impl State {
         transition: &Transition,
         forced_choices: &[u32],
         bounds: &Bounds,
-        scratch: &mut Expansion,
+        scratch: &mut TransitionDetails,
     ) -> Vec<(u32, u32)> {
         scratch.reset();
         self.has_property_update = false;
@@ -377,7 +377,7 @@ impl State {
         choices_made
     }
 
-    fn apply_action(&mut self, action: &Action, scratch: &mut Expansion) {
+    fn apply_action(&mut self, action: &Action, scratch: &mut TransitionDetails) {
         let played = self.world.steps_at(self.world.now_us());
         scratch.actions.push((action.clone(), played));
         self.world.apply_search_action(action, &mut scratch.step, &mut scratch.effects);
@@ -385,21 +385,21 @@ impl State {
     }
 
     /// Completes a node's pending writes if the disk model makes them immediate.
-    fn flush_writes(&mut self, node: NodeId, bounds: &Bounds, scratch: &mut Expansion) {
+    fn flush_writes(&mut self, node: NodeId, bounds: &Bounds, scratch: &mut TransitionDetails) {
         while bounds.disks == DiskModel::Immediate && self.world.has_pending_write(node) {
             self.apply_action(&Action::FinishWrite(node), scratch);
             self.flush_replies(scratch);
         }
     }
 
-    fn flush_replies(&mut self, scratch: &mut Expansion) {
+    fn flush_replies(&mut self, scratch: &mut TransitionDetails) {
         while self.world.emit_pending_reply(&mut scratch.step, &mut scratch.effects) {
             scratch.has_effects = true;
             self.observe(scratch);
         }
     }
 
-    fn observe(&mut self, scratch: &mut Expansion) {
+    fn observe(&mut self, scratch: &mut TransitionDetails) {
         let step = &scratch.step;
         scratch.has_effects |= !step.sent.is_empty() || step.writes > 0;
         for hashed in &mut self.properties {
@@ -431,7 +431,7 @@ impl State {
     }
 
     /// Returns whether a delivery had no effect other than consuming the message.
-    fn is_no_op(&self, before: &Self, transition: &Transition, scratch: &Expansion) -> bool {
+    fn is_no_op(&self, before: &Self, transition: &Transition, scratch: &TransitionDetails) -> bool {
         let Action::Deliver(MessageId { to, .. }) = transition.action else { return false };
         let timers_set = |state: &Self| state.world.node(to).map(|node| node.next_generation);
         !scratch.has_effects
@@ -481,7 +481,7 @@ fn affected_node(action: &Action) -> Option<NodeId> {
     }
 }
 
-impl Expansion {
+impl TransitionDetails {
     fn reset(&mut self) {
         self.actions.clear();
         self.is_no_op = false;
@@ -492,7 +492,7 @@ impl Expansion {
 
 impl Successors<'_> {
     /// Returns the next successor and its ordinal, leaving the transition's details in `scratch`.
-    pub(super) fn next(&mut self, scratch: &mut Expansion) -> Option<(u32, State)> {
+    pub(super) fn next(&mut self, scratch: &mut TransitionDetails) -> Option<(u32, State)> {
         loop {
             let transition = self.transitions.get(self.cursor)?;
             let mut next = self.parent.clone();

@@ -12,9 +12,9 @@ use faultscope_core::NodeId;
 use serde_json::Value;
 
 use super::bounds::Bounds;
-use crate::erased::SYMMETRY_SUPPORTED;
 use crate::hash::{StableHasher, stable_hash};
 use crate::monitor::Property;
+use crate::type_erasure::SYMMETRY_SUPPORTED;
 use crate::world::World;
 
 /// The number of permutations beyond which the reduction costs more than it saves.

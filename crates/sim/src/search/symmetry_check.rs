@@ -4,7 +4,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use super::state::{Expansion, State};
+use super::state::{State, TransitionDetails};
 use super::symmetry::Permutations;
 use super::{Bounds, Search};
 use crate::action::Action;
@@ -26,7 +26,7 @@ pub struct SymmetryCounts {
 /// `None` if symmetry does not apply. Only the budgets, depth and disk model of `bounds` limit the search.
 pub fn count_symmetry_classes(run: &Run, step: u64, bounds: &Bounds) -> Option<SymmetryCounts> {
     let (sim_state, _) = run.search_start_state(step);
-    let mut scratch = Expansion::default();
+    let mut scratch = TransitionDetails::default();
     let (root, _) = State::root(sim_state, bounds, &mut scratch);
     let permutations =
         [Permutations::identity(), root.permutations(&run.config().symmetry, bounds).ok()?].map(Arc::new);
@@ -69,7 +69,8 @@ impl Search {
     /// Returns the actions of a random walk of at most `max_depth` transitions from the root. `choose` must
     /// return an index below its argument.
     pub fn random_walk(&self, mut choose: impl FnMut(u32) -> u32, max_depth: u32) -> Vec<Action> {
-        let (mut actions, mut state, mut scratch) = (Vec::new(), self.root.clone(), Expansion::default());
+        let (mut actions, mut state, mut scratch) =
+            (Vec::new(), self.root.clone(), TransitionDetails::default());
         for _ in 0..max_depth {
             let mut successors = state.expand(&self.bounds);
             let mut candidates = Vec::new();

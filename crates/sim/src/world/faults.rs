@@ -5,9 +5,11 @@ use faultscope_core::collections::sort;
 
 use super::{EventKind, Step, StepKind, World};
 use crate::action::{Action, NodeAction};
-use crate::erased::NodeSpec;
-use crate::network::{DeliveryOutcome, InFlightMessage, LinkConfig, Links, MessageId, NetworkPartition};
+use crate::network::{
+    DeliveryOutcome, InFlightMessage, LinkConfig, LinkSelector, MessageId, NetworkPartition,
+};
 use crate::node::{ArmedTimer, ClockSkew, DiskConfig, EffectList, Node, PendingWrite, QueuedInput, Status};
+use crate::type_erasure::NodeSpec;
 
 /// A fault that is currently in effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -410,22 +412,24 @@ impl World {
     fn set_links(&mut self, action: &Action) {
         match action {
             Action::Latency { links, latency } => match links {
-                Links::All => self.network.latency = latency.clone(),
+                LinkSelector::All => self.network.latency = latency.clone(),
                 selected => {
                     self.update_links(*selected, |overrides| overrides.latency = Some(latency.clone()));
                 }
             },
-            Action::Loss { links: Links::All, probability_ppm } => self.network.loss_ppm = *probability_ppm,
+            Action::Loss { links: LinkSelector::All, probability_ppm } => {
+                self.network.loss_ppm = *probability_ppm
+            }
             Action::Loss { links, probability_ppm } => {
                 self.update_links(*links, |overrides| overrides.loss_ppm = Some(*probability_ppm));
             }
-            Action::Duplication { links: Links::All, probability_ppm } => {
+            Action::Duplication { links: LinkSelector::All, probability_ppm } => {
                 self.network.duplicate_ppm = *probability_ppm;
             }
             Action::Duplication { links, probability_ppm } => {
                 self.update_links(*links, |overrides| overrides.duplicate_ppm = Some(*probability_ppm));
             }
-            Action::Reordering { links: Links::All, probability_ppm } => {
+            Action::Reordering { links: LinkSelector::All, probability_ppm } => {
                 self.network.reorder_ppm = *probability_ppm;
             }
             Action::Reordering { links, probability_ppm } => {
@@ -435,11 +439,11 @@ impl World {
         }
     }
 
-    fn update_links(&mut self, links: Links, set: impl Fn(&mut LinkConfig)) {
+    fn update_links(&mut self, links: LinkSelector, set: impl Fn(&mut LinkConfig)) {
         let endpoints: Vec<(NodeId, NodeId)> = match links {
-            Links::All => Vec::new(),
-            Links::One { from, to } => vec![(from, to)],
-            Links::Zones { from, to } => {
+            LinkSelector::All => Vec::new(),
+            LinkSelector::One { from, to } => vec![(from, to)],
+            LinkSelector::Zones { from, to } => {
                 let receivers: Vec<NodeId> = self.nodes_in_zone(to).map(|node| node.id).collect();
                 let senders = self.nodes_in_zone(from).map(|node| node.id);
                 senders.flat_map(|sender| receivers.iter().map(move |&to| (sender, to))).collect()

@@ -9,10 +9,10 @@ use faultscope_core::collections::sort;
 
 use super::{Step, World};
 use crate::action::Action;
-use crate::erased::Payload;
 use crate::hash::{StableHasher, stable_hash};
 use crate::network::{DeliveryOutcome, InFlightMessage, MessageId};
-use crate::node::{ChoiceLog, EffectList, Node, Outgoing, Status};
+use crate::node::{ChoiceLog, EffectList, HeldOutput, Node, Status};
+use crate::type_erasure::Payload;
 
 /// The cached hash of the in-flight message in one slot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -268,16 +268,16 @@ fn hash_payload(payload: Option<&Payload>, hasher: &mut StableHasher) {
     }
 }
 
-fn hash_outgoing(outgoing: &Outgoing, hasher: &mut StableHasher) {
+fn hash_outgoing(outgoing: &HeldOutput, hasher: &mut StableHasher) {
     match outgoing {
-        Outgoing::Send { to, body } => {
+        HeldOutput::Send { to, body } => {
             hasher.write_word(u64::from(to.code()));
             body.hash_into(hasher);
         }
-        Outgoing::Reply { op, body } => {
+        HeldOutput::Reply { op, body } => {
             hasher.write_word(1 << 32 | op);
             body.hash_into(hasher);
         }
-        Outgoing::Note(note) => note.hash_into(hasher),
+        HeldOutput::Note(note) => note.hash_into(hasher),
     }
 }

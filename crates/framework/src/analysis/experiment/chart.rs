@@ -5,7 +5,7 @@ use faultscope_scene::{
     ColorToken, FontFamily, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle, Weight, text_width,
 };
 
-use super::Measure;
+use super::SampleUnit;
 use super::estimate::Estimate;
 use super::report::{ReferencePosition, Report, SeriesReport};
 use crate::lab::experiment::Statistic;
@@ -35,7 +35,7 @@ pub fn chart(report: &Report, lang: Lang, width: f64) -> Scene {
     };
     let names = report.series.iter().map(name_width).fold(40.0, f64::max);
     let left = SIDE_MARGIN + names + 16.0;
-    let scale = Scale::new(report, left, width - SIDE_MARGIN - 18.0);
+    let scale = AxisScale::new(report, left, width - SIDE_MARGIN - 18.0);
     draw_axis(&mut scene, &scale, report, top);
     for (index, series) in report.series.iter().enumerate() {
         draw_row(&mut scene, &scale, series, lang, top + ROW_HEIGHT * (index as f64 + 0.5));
@@ -59,7 +59,7 @@ fn label_style() -> TextStyle {
 
 /// The horizontal scale. Wide ranges use a square or fourth root, which separates small values and still
 /// includes 0.
-struct Scale {
+struct AxisScale {
     left: f64,
     right: f64,
     max: f64,
@@ -71,7 +71,7 @@ const ROOT_THRESHOLDS: [f64; 2] = [10.0, 40.0];
 /// The minimum distance between ticks, in pixels.
 const MIN_TICK_SPACING: f64 = 60.0;
 
-impl Scale {
+impl AxisScale {
     fn new(report: &Report, left: f64, right: f64) -> Self {
         let maxima: Vec<f64> = report.series.iter().map(max_value).filter(|&value| value > 0.0).collect();
         let max = maxima.iter().copied().fold(0.0, f64::max);
@@ -87,11 +87,11 @@ impl Scale {
     }
 
     /// Returns round tick values, spaced far enough apart for their labels.
-    fn ticks(&self, measure: Measure) -> Vec<f64> {
+    fn ticks(&self, measure: SampleUnit) -> Vec<f64> {
         let unit = match measure {
-            Measure::Time => 1_000.0,
-            Measure::Count => 1.0,
-            Measure::Fraction => 0.01,
+            SampleUnit::Time => 1_000.0,
+            SampleUnit::Count => 1.0,
+            SampleUnit::Fraction => 0.01,
         };
         let rounds: Vec<f64> = if self.roots == 0 {
             let step = round_numbers().find(|&step| self.x(step * unit) - self.left >= MIN_TICK_SPACING);
@@ -129,7 +129,7 @@ fn max_value(series: &SeriesReport) -> f64 {
     reported.flatten().fold(spread, f64::max)
 }
 
-fn draw_axis(scene: &mut Scene, scale: &Scale, report: &Report, top: f64) {
+fn draw_axis(scene: &mut Scene, scale: &AxisScale, report: &Report, top: f64) {
     let bottom = scene.height - BOTTOM_MARGIN;
     let Some(measure) = report.series.first().map(|line| line.measure) else { return };
     for tick in scale.ticks(measure) {
@@ -137,9 +137,9 @@ fn draw_axis(scene: &mut Scene, scale: &Scale, report: &Report, top: f64) {
         let line = Style::stroke(ColorToken::Link, 1.0);
         scene.pen(Layer::Links, HitTarget::None).line(Point::new(x, top - 4.0), Point::new(x, bottom), line);
         let label = match measure {
-            Measure::Time => format!("{:.0}", tick / 1_000.0),
-            Measure::Count => format!("{tick:.0}"),
-            Measure::Fraction => format!("{:.0}", tick * 100.0),
+            SampleUnit::Time => format!("{:.0}", tick / 1_000.0),
+            SampleUnit::Count => format!("{tick:.0}"),
+            SampleUnit::Fraction => format!("{:.0}", tick * 100.0),
         };
         let label = if tick == 0.0 { format!("0 {}", measure.unit()) } else { label };
         scene.pen(Layer::Labels, HitTarget::None).text(
@@ -155,14 +155,14 @@ fn draw_axis(scene: &mut Scene, scale: &Scale, report: &Report, top: f64) {
 fn spread(series: &SeriesReport) -> Option<(f64, f64)> {
     let last = series.sorted.len().checked_sub(1)?;
     let (low, high) = (series.sorted[last * 5 / 100], series.sorted[last * 95 / 100]);
-    let is_binary = series.measure == Measure::Fraction && high == 1.0;
+    let is_binary = series.measure == SampleUnit::Fraction && high == 1.0;
     (low < high
         && !is_binary
         && !series.estimates.iter().any(|(reported, _)| reported.statistic == Statistic::RootMean))
     .then_some((low, high))
 }
 
-fn draw_row(scene: &mut Scene, scale: &Scale, series: &SeriesReport, lang: Lang, y: f64) {
+fn draw_row(scene: &mut Scene, scale: &AxisScale, series: &SeriesReport, lang: Lang, y: f64) {
     let remark = censored_label(series, lang);
     let up = if remark.is_some() { HALF_LINE } else { 0.0 };
     let mut pen = scene.pen(Layer::Labels, HitTarget::None);
@@ -177,7 +177,13 @@ fn draw_row(scene: &mut Scene, scale: &Scale, series: &SeriesReport, lang: Lang,
     }
     for (position, (reported, estimate)) in series.estimates.iter().enumerate() {
         if let Some(estimate) = estimate {
-            draw_estimate(scene, scale, estimate, Marker::for_statistic(position, reported.statistic), y);
+            draw_estimate(
+                scene,
+                scale,
+                estimate,
+                MarkerShape::for_statistic(position, reported.statistic),
+                y,
+            );
         }
         if let Some(reference) = reported.reference {
             let position =
@@ -188,7 +194,7 @@ fn draw_row(scene: &mut Scene, scale: &Scale, series: &SeriesReport, lang: Lang,
 }
 
 /// Draws an estimate's confidence interval and marker.
-fn draw_estimate(scene: &mut Scene, scale: &Scale, estimate: &Estimate, marker: Marker, y: f64) {
+fn draw_estimate(scene: &mut Scene, scale: &AxisScale, estimate: &Estimate, marker: MarkerShape, y: f64) {
     let value = scale.x(estimate.value);
     let high = if estimate.high.is_finite() { scale.x(estimate.high) } else { value + ARROW_LENGTH };
     let low = scale.x(estimate.low);
@@ -212,7 +218,7 @@ fn draw_arrowhead(scene: &mut Scene, x: f64, y: f64) {
 
 /// The marker shape of a statistic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Marker {
+enum MarkerShape {
     /// The series' first statistic.
     Disc,
     /// Another measure of central tendency.
@@ -221,7 +227,7 @@ enum Marker {
     Tick,
 }
 
-impl Marker {
+impl MarkerShape {
     fn for_statistic(index: usize, statistic: Statistic) -> Self {
         match statistic {
             _ if index == 0 => Self::Disc,
@@ -261,7 +267,7 @@ fn draw_reference(scene: &mut Scene, x: f64, y: f64, position: Option<ReferenceP
 
 #[derive(Clone, Copy)]
 enum LegendItem {
-    Statistic(Marker),
+    Statistic(MarkerShape),
     Reference,
     Spread,
     AtLeast,
@@ -307,7 +313,7 @@ fn legend_items(report: &Report) -> Vec<(LegendItem, LocalizedText)> {
     let marker =
         |(index, (reported, _)): (usize, &(crate::lab::experiment::ReportedStatistic, Option<Estimate>))| {
             (
-                LegendItem::Statistic(Marker::for_statistic(index, reported.statistic)),
+                LegendItem::Statistic(MarkerShape::for_statistic(index, reported.statistic)),
                 reported.statistic.name(),
             )
         };

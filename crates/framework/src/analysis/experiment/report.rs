@@ -4,7 +4,9 @@ use serde_json::{Map, Value, json};
 
 use super::ExperimentRun;
 use super::estimate::{Estimate, SortedSamples, estimate};
-use crate::lab::experiment::{Experiment, Measure, ReportedStatistic, Sample, Series, Statistic};
+use crate::lab::experiment::{
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
 
@@ -36,7 +38,7 @@ pub struct SeriesReport {
     /// The name of the series.
     pub name: String,
     /// The unit of the samples.
-    pub measure: Measure,
+    pub measure: SampleUnit,
     /// The number of trials that produced a sample.
     pub trials: u64,
     /// The number of those trials that were stopped before finishing.
@@ -48,7 +50,7 @@ pub struct SeriesReport {
 }
 
 impl Report {
-    pub(super) fn new(experiment_run: &ExperimentRun, samples: &[Sample]) -> Self {
+    pub(super) fn new(experiment_run: &ExperimentRun, samples: &[TrialSample]) -> Self {
         let series_samples = |series: usize| {
             let first = (series as u64 * experiment_run.trials) as usize;
             let last = first.saturating_add(experiment_run.trials as usize).min(samples.len());
@@ -155,13 +157,13 @@ impl Report {
 }
 
 impl SeriesReport {
-    fn new(series: &Series, samples: &[Sample]) -> Self {
+    fn new(series: &TrialSeries, samples: &[TrialSample]) -> Self {
         let mut sorted: Vec<f64> = samples.iter().filter_map(|sample| sample.lower_bound()).collect();
         sorted.sort_by(f64::total_cmp);
-        let censored = samples.iter().filter(|sample| matches!(sample, Sample::Censored(_)));
+        let censored = samples.iter().filter(|sample| matches!(sample, TrialSample::Censored(_)));
         let min_censored = censored.filter_map(|sample| sample.lower_bound()).fold(f64::INFINITY, f64::min);
         let first_censored = sorted.partition_point(|&sample| sample < min_censored);
-        let is_binary = series.measure == Measure::Fraction
+        let is_binary = series.measure == SampleUnit::Fraction
             && sorted.iter().all(|&sample| sample == 0.0 || sample == 1.0);
         let reported = series.statistics.iter().map(|reported| {
             let estimate =
@@ -172,7 +174,8 @@ impl SeriesReport {
             name: series.name.clone(),
             measure: series.measure,
             trials: sorted.len() as u64,
-            censored: samples.iter().filter(|sample| matches!(sample, Sample::Censored(_))).count() as u64,
+            censored: samples.iter().filter(|sample| matches!(sample, TrialSample::Censored(_))).count()
+                as u64,
             estimates: reported.collect(),
             sorted,
         }
@@ -256,7 +259,7 @@ impl SeriesReport {
     }
 }
 
-impl Measure {
+impl SampleUnit {
     const fn key(self) -> &'static str {
         match self {
             Self::Time => "us",
@@ -360,7 +363,7 @@ mod tests {
             let estimate = Estimate { value: 6_500.0, low: 6_000.0, high: 7_000.0, is_lower_bound: false };
             let series = SeriesReport {
                 name: String::new(),
-                measure: Measure::Time,
+                measure: SampleUnit::Time,
                 trials: 2,
                 censored: 0,
                 estimates: Vec::new(),

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet, sort_by_key};
 use faultscope_sim::{Action, ActionTime, DeliveryOutcome, MessageId, Run, ScheduledAction, StepKind};
 
-use super::{Change, Factor};
+use super::{CauseFactor, CounterfactualEdit};
 
 const MAX_LOOKBACK_STEPS: u64 = 20_000;
 
@@ -25,7 +25,7 @@ struct StepRecord {
 ///
 /// Messages to the nodes in `evidence_nodes`, which the evidence mentions even if they sent nothing, come
 /// first. Ties favour messages that produced a note or were lost, then the most recent.
-pub(super) fn messages(run: &Run, last: u64, evidence_nodes: &[NodeId]) -> Vec<(NodeId, Factor)> {
+pub(super) fn messages(run: &Run, last: u64, evidence_nodes: &[NodeId]) -> Vec<(NodeId, CauseFactor)> {
     let first = last.saturating_sub(MAX_LOOKBACK_STEPS) + 1;
     let mut names: VecMap<u64, MessageId> = VecMap::new();
     names.extend(
@@ -83,12 +83,14 @@ pub(super) fn messages(run: &Run, last: u64, evidence_nodes: &[NodeId]) -> Vec<(
 }
 
 /// Builds the edit that reverses a message's outcome, scheduled just before its step.
-fn reversing_factor(run: &Run, recorded: &StepRecord, name: MessageId) -> Factor {
+fn reversing_factor(run: &Run, recorded: &StepRecord, name: MessageId) -> CauseFactor {
     let earlier = run.index().partition_point(|entry| entry.at_us < recorded.at_us) as u64;
     let time = ActionTime { at_us: recorded.at_us, after_steps: (recorded.step - 1 - earlier) as u32 };
     let change = match recorded.kind {
-        StepKind::Lost => Change::DeliverMessage(ScheduledAction { time, action: Action::Deliver(name) }),
-        _ => Change::DropMessage(ScheduledAction { time, action: Action::Drop(name) }),
+        StepKind::Lost => {
+            CounterfactualEdit::DeliverMessage(ScheduledAction { time, action: Action::Deliver(name) })
+        }
+        _ => CounterfactualEdit::DropMessage(ScheduledAction { time, action: Action::Drop(name) }),
     };
-    Factor { step: recorded.step, at_us: recorded.at_us, change }
+    CauseFactor { step: recorded.step, at_us: recorded.at_us, change }
 }

@@ -6,7 +6,7 @@ use crate::lab::Lab;
 
 /// An edit that removes one possible cause from a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Change {
+pub enum CounterfactualEdit {
     /// Removes an action. Its repair remains as a no-op.
     RemoveAction(ScheduledAction),
     /// Lets pending writes survive a crash.
@@ -27,11 +27,11 @@ pub enum Change {
 }
 
 /// Applies `changes` to a run spec, or returns `None` if one does not apply.
-pub(super) fn apply_changes(lab: &Lab, spec: &RunSpec, changes: &[Change]) -> Option<RunSpec> {
+pub(super) fn apply_changes(lab: &Lab, spec: &RunSpec, changes: &[CounterfactualEdit]) -> Option<RunSpec> {
     let mut spec = spec.clone();
     for change in changes {
         match change {
-            Change::RemoveAction(scheduled) => {
+            CounterfactualEdit::RemoveAction(scheduled) => {
                 let index = spec.actions.iter().position(|existing| existing == scheduled)?;
                 let removed = spec.actions.remove(index);
                 // Also remove the actions on a node that no longer joins.
@@ -39,18 +39,18 @@ pub(super) fn apply_changes(lab: &Lab, spec: &RunSpec, changes: &[Change]) -> Op
                     spec.actions.retain(|later| later.action.node() != Some(node));
                 }
             }
-            Change::KeepWrites { crash, writes } => {
+            CounterfactualEdit::KeepWrites { crash, writes } => {
                 let existing = spec.actions.iter_mut().find(|existing| *existing == crash)?;
                 if let Action::Crash { keep, .. } = &mut existing.action {
                     *keep = *writes;
                 }
             }
-            Change::DropMessage(scheduled) | Change::DeliverMessage(scheduled) => {
+            CounterfactualEdit::DropMessage(scheduled) | CounterfactualEdit::DeliverMessage(scheduled) => {
                 spec.actions.push(scheduled.clone());
                 sort_by_time(&mut spec.actions);
             }
-            Change::ResetSetting(key) => spec.settings.retain(|(existing, _)| existing != key),
-            Change::SwitchVariant(variant) => {
+            CounterfactualEdit::ResetSetting(key) => spec.settings.retain(|(existing, _)| existing != key),
+            CounterfactualEdit::SwitchVariant(variant) => {
                 let schema = lab.variant(variant)?.settings();
                 // Drop the settings that the other variant lacks.
                 spec.settings.retain(|(key, _)| schema.iter().any(|setting| setting.key == key));

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 
-use super::{Cause, CauseSearch, Change, Explanation, Factor, apply_changes};
+use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::PropertyVerdict;
 use crate::lab::Correctness;
@@ -33,7 +33,8 @@ impl CauseSearch {
 
     /// Returns the counterfactual run spec with `cause` removed.
     pub fn counterfactual(&self, cause: &Cause) -> Option<RunSpec> {
-        let changes: Vec<Change> = cause.factors.iter().map(|factor| factor.change.clone()).collect();
+        let changes: Vec<CounterfactualEdit> =
+            cause.factors.iter().map(|factor| factor.change.clone()).collect();
         apply_changes(self.session.lab(), &self.spec, &changes)
     }
 
@@ -49,16 +50,18 @@ impl CauseSearch {
         to_sentence(&description, lang)
     }
 
-    fn describe_factor(&self, factor: &Factor, lang: Lang) -> String {
+    fn describe_factor(&self, factor: &CauseFactor, lang: Lang) -> String {
         match &factor.change {
-            Change::RemoveAction(scheduled) => self.describe_action(factor.step, scheduled, lang),
-            Change::KeepWrites { crash, .. } => {
+            CounterfactualEdit::RemoveAction(scheduled) => self.describe_action(factor.step, scheduled, lang),
+            CounterfactualEdit::KeepWrites { crash, .. } => {
                 let node = crash.action.node().map(|node| node.to_string()).unwrap_or_default();
                 strings::EXPLAIN_LOST_WRITE.fill(lang, &[("node", &node)])
             }
-            Change::DropMessage(_) | Change::DeliverMessage(_) => self.describe_step_at(factor.step, lang),
-            Change::ResetSetting(key) => self.describe_setting(key, lang),
-            Change::SwitchVariant(variant) => self.describe_missing_rule(variant, lang),
+            CounterfactualEdit::DropMessage(_) | CounterfactualEdit::DeliverMessage(_) => {
+                self.describe_step_at(factor.step, lang)
+            }
+            CounterfactualEdit::ResetSetting(key) => self.describe_setting(key, lang),
+            CounterfactualEdit::SwitchVariant(variant) => self.describe_missing_rule(variant, lang),
         }
     }
 

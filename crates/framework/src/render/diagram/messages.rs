@@ -5,7 +5,7 @@ use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style};
 use faultscope_sim::{DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
-use super::partitions::Barrier;
+use super::partitions::PartitionShape;
 use super::route::Route;
 use crate::lab::Variant;
 use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
@@ -22,7 +22,12 @@ const MAX_STYLED_MESSAGES: usize = 200;
 const MAX_VISIBLE_QUEUE: usize = 6;
 const PILL_HEIGHT: f64 = 22.0;
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, variant: &dyn Variant, world: &World, barriers: &[Barrier]) {
+pub(super) fn draw(
+    diagram: &mut Diagram<'_>,
+    variant: &dyn Variant,
+    world: &World,
+    barriers: &[PartitionShape],
+) {
     for lost in world.recently_dropped() {
         draw_lost(diagram, lost, barriers);
     }
@@ -80,14 +85,24 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, variant: &dyn Variant, world: &Wor
 }
 
 /// Returns the fraction of its route that a message has travelled.
-fn progress(diagram: &Diagram<'_>, message: &InFlightMessage, route: &Route, barriers: &[Barrier]) -> f64 {
+fn progress(
+    diagram: &Diagram<'_>,
+    message: &InFlightMessage,
+    route: &Route,
+    barriers: &[PartitionShape],
+) -> f64 {
     let total_us = message.arrives_us.saturating_sub(message.sent_us).max(1);
     let elapsed = diagram.now_us().saturating_sub(message.sent_us).min(total_us) as f64 / total_us as f64;
     stop_at_barrier(if message.held { elapsed.min(0.5) } else { elapsed }, message, route, barriers)
 }
 
 /// Rescales progress so that a message that a partition drops halfway through its flight stops at the barrier.
-fn stop_at_barrier(progress: f64, message: &InFlightMessage, route: &Route, barriers: &[Barrier]) -> f64 {
+fn stop_at_barrier(
+    progress: f64,
+    message: &InFlightMessage,
+    route: &Route,
+    barriers: &[PartitionShape],
+) -> f64 {
     if message.outcome != DeliveryOutcome::Partitioned {
         return progress;
     }
@@ -195,7 +210,7 @@ fn draw_selection(diagram: &mut Diagram<'_>, message: &InFlightMessage, bounds: 
 }
 
 /// Draws many messages as small dots, requests first, so that a painter can batch them.
-fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barriers: &[Barrier]) {
+fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barriers: &[PartitionShape]) {
     let mut order: Vec<(bool, usize)> =
         in_flight.iter().map(|message| message.body.is_reply()).zip(0..).collect();
     sort(&mut order);
@@ -209,7 +224,7 @@ fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barri
     }
 }
 
-fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Barrier]) {
+fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) {
     let since_us = diagram.now_us().saturating_sub(lost.lost_us);
     if since_us >= FADE_US {
         return;

@@ -13,7 +13,7 @@ use crate::strings;
 const MAX_BARS: usize = 12;
 
 /// A partition and the shape that represents it.
-pub(super) struct Barrier {
+pub(super) struct PartitionShape {
     partition: NetworkPartition,
     shape: BarrierShape,
 }
@@ -32,7 +32,7 @@ fn dot(a: Point, b: Point) -> f64 {
     a.x * b.x + a.y * b.y
 }
 
-impl Barrier {
+impl PartitionShape {
     pub(super) fn blocks(&self, from: NodeId, to: NodeId) -> bool {
         self.partition.blocks(from, to)
     }
@@ -55,10 +55,10 @@ pub(super) fn stroke() -> Style {
     Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0)
 }
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<Barrier> {
+pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<PartitionShape> {
     let draw_one = |partition: &NetworkPartition| {
         let barrier =
-            Barrier { shape: choose_shape(diagram, world, partition), partition: partition.clone() };
+            PartitionShape { shape: choose_shape(diagram, world, partition), partition: partition.clone() };
         match &barrier.shape {
             BarrierShape::Line { normal, offset } => draw_line(diagram, partition, *normal, *offset),
             BarrierShape::Outlines(outlines) => draw_outlines(diagram, partition, outlines),

@@ -16,7 +16,7 @@ use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::render::diagram;
-use crate::render::spacetime::Window;
+use crate::render::spacetime::TimeWindow;
 use crate::run::lesson::{Lesson, LessonError, Player};
 use crate::run::playback::{Playback, PlaybackTarget};
 use crate::run::session::Session;
@@ -45,7 +45,7 @@ const TEXT_MARGIN: f64 = 16.0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AnimationOptions {
     /// The span of virtual time.
-    pub window: Window,
+    pub window: TimeWindow,
     /// The number of frames, from 1 to [`MAX_ANIMATION_FRAMES`].
     pub frames: u32,
     /// The duration of each frame, in milliseconds.
@@ -54,7 +54,7 @@ pub struct AnimationOptions {
 
 impl AnimationOptions {
     /// Returns the default of eight seconds at twelve frames per second.
-    pub fn new(window: Window) -> Self {
+    pub fn new(window: TimeWindow) -> Self {
         Self { window, frames: 96, frame_ms: FRAME_MS }
     }
 
@@ -221,7 +221,7 @@ fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &
 }
 
 /// An SVG element and the range of frames in which it is visible.
-struct Element {
+struct AnimatedElement {
     text: String,
     first: u32,
     /// The exclusive end of the frame range.
@@ -233,7 +233,7 @@ struct Element {
 /// All frames, merged into one linked list of elements per layer.
 #[derive(Default)]
 struct MergedFrames {
-    elements: Vec<Element>,
+    elements: Vec<AnimatedElement>,
     heads: VecMap<Layer, usize>,
     /// The elements of the latest frame, by layer.
     latest: VecMap<Layer, Vec<usize>>,
@@ -313,12 +313,12 @@ impl MergedFrames {
             None => self.heads.insert(layer, number),
         };
         self.bytes += text.len();
-        self.elements.push(Element { text, first: frame_index, end: self.frames, next });
+        self.elements.push(AnimatedElement { text, first: frame_index, end: self.frames, next });
         number
     }
 
     /// Iterates over all elements in paint order.
-    fn in_order(&self) -> impl Iterator<Item = &Element> {
+    fn in_order(&self) -> impl Iterator<Item = &AnimatedElement> {
         Layer::ALL.into_iter().flat_map(|layer| {
             let lowest = self.heads.get(&layer).map(|&head| &self.elements[head]);
             std::iter::successors(lowest, |element| element.next.map(|next| &self.elements[next]))

@@ -7,7 +7,7 @@ use faultscope_sim::{Step, StepKind};
 use super::try_for_each_step;
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 use crate::strings;
 
 /// Mermaid's default `maxTextSize`, in UTF-16 code units.
@@ -23,7 +23,12 @@ const MAX_TRUNCATION_NOTE_LEN: usize = 200;
 ///
 /// # Errors
 /// If the output cannot be written.
-pub fn mermaid(session: &Session, span: impl Into<Span>, lang: Lang, out: &mut dyn Write) -> io::Result<u64> {
+pub fn mermaid(
+    session: &Session,
+    span: impl Into<StepRange>,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> io::Result<u64> {
     let span = span.into().clamp_to(session);
     let sim_state = session.run().state_after(span.last);
     let names: Vec<String> = sim_state.world.nodes().map(|node| node.id.to_string()).collect();

@@ -7,7 +7,7 @@ use faultscope_sim::StepKind;
 use super::try_for_each_step;
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 
 /// ShiViz's default log pattern (`defaultParser` in its `js/shiviz.js`): a description line, then the host
@@ -23,7 +23,12 @@ pub const SHIVIZ_EXPRESSION: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})"
 ///
 /// # Errors
 /// If the output cannot be written.
-pub fn shiviz(session: &Session, span: impl Into<Span>, lang: Lang, out: &mut dyn Write) -> io::Result<()> {
+pub fn shiviz(
+    session: &Session,
+    span: impl Into<StepRange>,
+    lang: Lang,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let span = span.into().clamp_to(session);
     writeln!(out, "{SHIVIZ_EXPRESSION}\n")?;
     let mut clocks = VectorClocks::default();

@@ -6,11 +6,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_sim::StepKind;
 
-use super::Window;
+use super::TimeWindow;
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_thousands;
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 use crate::strings;
 
@@ -42,8 +42,8 @@ impl ClockedStep {
 
 /// Computes the causal cone of `step` within `window`. A loss follows from its send and causes nothing.
 /// Network faults have an empty cone.
-pub fn cone(session: &Session, step: u64, window: Window) -> CausalCone {
-    let span = Span::from_times(session, window.from_us, window.until_us);
+pub fn cone(session: &Session, step: u64, window: TimeWindow) -> CausalCone {
+    let span = StepRange::from_times(session, window.from_us, window.until_us);
     let mut clocks = VectorClocks::default();
     let mut clocked = Vec::new();
     // Clocks can start at the window, because earlier messages carry no information about steps inside it.
@@ -94,7 +94,7 @@ mod tests {
     fn description_includes_step_and_cone_sizes() {
         let mut session = open("ball:again;r1;s7;hold_us=20000").unwrap();
         session.play_ahead(1_000_000, 100_000);
-        let window = Window { from_us: 0, until_us: 1_000_000 };
+        let window = TimeWindow { from_us: 0, until_us: 1_000_000 };
         let step = session.run().steps_until(500_000);
         let cone = cone(&session, step, window);
         let node = session.run().index()[step as usize - 1].node().unwrap().to_string();

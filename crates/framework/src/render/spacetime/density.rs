@@ -3,10 +3,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_sim::{Entries, IndexEntry, StepKind};
+use faultscope_sim::{IndexEntry, StepEntries, StepKind};
 
 use super::model::{Lane, LaneSegment, intervention_for, lane_segment, same_appearance};
-use super::{Intervention, Window};
+use super::{Intervention, TimeWindow};
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -15,9 +15,9 @@ const SAMPLES_PER_COLUMN: usize = 512;
 
 /// The data for a zoomed-out window.
 #[derive(Clone, Debug)]
-pub struct Density {
+pub struct MessageDensity {
     /// The time range covered.
-    pub window: Window,
+    pub window: TimeWindow,
     /// Lane states, sampled from snapshots. A change may therefore appear slightly late.
     pub lanes: Vec<Lane>,
     /// Incoming messages per node and column, scaled to 0..=1 by the overall maximum.
@@ -27,8 +27,8 @@ pub struct Density {
 }
 
 /// Summarises `window` in the given number of columns.
-pub fn density(session: &Session, window: Window, columns: usize, lang: Lang) -> Density {
-    Density {
+pub fn density(session: &Session, window: TimeWindow, columns: usize, lang: Lang) -> MessageDensity {
+    MessageDensity {
         window,
         lanes: sampled_lanes(session, window, columns, lang),
         columns: message_histogram(session, window, columns),
@@ -37,13 +37,13 @@ pub fn density(session: &Session, window: Window, columns: usize, lang: Lang) ->
 }
 
 /// Yields the end time of each column, in microseconds.
-fn column_ends(window: Window, columns: usize) -> impl Iterator<Item = u64> {
+fn column_ends(window: TimeWindow, columns: usize) -> impl Iterator<Item = u64> {
     let length_us = u128::from(window.length_us());
     let columns = columns.max(1) as u128;
     (1..=columns).map(move |column| window.from_us + (length_us * column / columns) as u64)
 }
 
-fn sampled_lanes(session: &Session, window: Window, columns: usize, lang: Lang) -> Vec<Lane> {
+fn sampled_lanes(session: &Session, window: TimeWindow, columns: usize, lang: Lang) -> Vec<Lane> {
     let run = session.run();
     let mut lanes: VecMap<NodeId, Vec<LaneSegment>> = VecMap::new();
     let mut from_us = window.from_us;
@@ -70,7 +70,7 @@ fn sampled_lanes(session: &Session, window: Window, columns: usize, lang: Lang) 
     lanes.into_iter().map(|(node, segments)| Lane { node, segments }).collect()
 }
 
-fn message_histogram(session: &Session, window: Window, columns: usize) -> VecMap<NodeId, Vec<f64>> {
+fn message_histogram(session: &Session, window: TimeWindow, columns: usize) -> VecMap<NodeId, Vec<f64>> {
     let index = session.run().index();
     let mut rest = index.skip(index.partition_point(|entry| entry.at_us < window.from_us));
     let mut histogram: VecMap<NodeId, Vec<f64>> = VecMap::new();
@@ -93,7 +93,7 @@ fn is_message(entry: &IndexEntry) -> bool {
 }
 
 /// Samples one step per `stride`, at a varying offset to avoid aliasing with periodic protocols.
-pub fn sampled(steps: Entries<'_>, stride: usize) -> impl Iterator<Item = &IndexEntry> {
+pub fn sampled(steps: StepEntries<'_>, stride: usize) -> impl Iterator<Item = &IndexEntry> {
     (0..steps.len()).step_by(stride).enumerate().filter_map(move |(bucket, first)| {
         let length = stride.min(steps.len() - first);
         steps.get(first + jitter(bucket) % length)
@@ -107,7 +107,7 @@ fn jitter(bucket: usize) -> usize {
     ((mixed ^ (mixed >> 32)).wrapping_mul(0xD6E8_FEB8_6659_FD93) >> 40) as usize
 }
 
-fn faults(session: &Session, window: Window, lang: Lang) -> Vec<Intervention> {
+fn faults(session: &Session, window: TimeWindow, lang: Lang) -> Vec<Intervention> {
     let actions = session.run().actions();
     let from = actions.partition_point(|scheduled| scheduled.time.at_us < window.from_us);
     let until_us = window.until_us.min(session.end_us());
@@ -132,7 +132,7 @@ mod tests {
     fn histogram_approximates_message_counts() {
         let session =
             simulate("ball:again;r1;s7;players=2;hold_us=1000;latency_us=1000-1000;disk_us=0-0", 20_000_000);
-        let window = Window { from_us: 1_000_000, until_us: 19_000_000 };
+        let window = TimeWindow { from_us: 1_000_000, until_us: 19_000_000 };
         let columns = 6;
         let summary = density(&session, window, columns, Lang::En);
         let index = session.run().index();
@@ -168,7 +168,7 @@ mod tests {
         session.seek_time(2_000_000);
         session.apply_action(Action::Crash { node: NodeId::server(2), keep: 0 }).unwrap();
         session.play_ahead(60_000_000, 200_000);
-        let window = Window { from_us: 0, until_us: session.end_us() };
+        let window = TimeWindow { from_us: 0, until_us: session.end_us() };
         let summary = density(&session, window, 200, Lang::En);
         for lane in &summary.lanes {
             assert_eq!(lane.segments.first().map(|first| first.from_us), Some(0), "{}", lane.node);
@@ -184,7 +184,7 @@ mod tests {
         }
         assert_eq!(summary.faults.len(), 1);
         assert!(summary.faults[0].label.contains("n2"), "{}", summary.faults[0].label);
-        let later = Window { from_us: 3_000_000, ..window };
+        let later = TimeWindow { from_us: 3_000_000, ..window };
         assert!(density(&session, later, 200, Lang::En).faults.is_empty());
     }
 }

@@ -6,13 +6,13 @@ use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, S
 use faultscope_sim::{NetworkPartition, Status};
 
 use super::cone::CausalCone;
-use super::frontier::{self, Frontier};
+use super::frontier::{self, CutFrontier};
 use super::labels::Labels;
 use super::lane_layout::LaneRow;
 use super::model::{
-    Chart, Intervention, InterventionEffect, Lane, LaneSegment, Mark, MarkKind, MessageArrow,
+    EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, SpacetimeChart,
 };
-use super::{SpacetimeOptions, Window, arrows, x_within};
+use super::{SpacetimeOptions, TimeWindow, arrows, x_within};
 use crate::lab::Lab;
 use crate::lab::appearance::Outline;
 use crate::lab::i18n::Lang;
@@ -37,7 +37,7 @@ const COMPACT_LANE_COUNT: usize = 8;
 /// The scene and coordinate system of a diagram being drawn.
 pub(super) struct Canvas<'a> {
     pub(super) scene: Scene,
-    pub(super) window: Window,
+    pub(super) window: TimeWindow,
     /// The end of the collected data, in microseconds.
     pub(super) until_us: u64,
     pub(super) lab: &'static Lab,
@@ -139,10 +139,10 @@ pub(super) fn lanes_left(session: &Session, lang: Lang) -> f64 {
 
 pub(super) fn scene(
     session: &Session,
-    chart: &Chart,
+    chart: &SpacetimeChart,
     cone: Option<&CausalCone>,
     options: &SpacetimeOptions,
-    frontier: Option<&Frontier>,
+    frontier: Option<&CutFrontier>,
 ) -> Scene {
     let left = lanes_left(session, options.lang);
     let width = options.width.max(left + RIGHT_MARGIN + 80.0);
@@ -193,11 +193,11 @@ pub(super) fn scene(
     canvas.scene
 }
 
-fn title(session: &Session, chart: &Chart, options: &SpacetimeOptions) -> String {
+fn title(session: &Session, chart: &SpacetimeChart, options: &SpacetimeOptions) -> String {
     window_title(session, chart.window, options.lang)
 }
 
-pub(super) fn window_title(session: &Session, window: Window, lang: Lang) -> String {
+pub(super) fn window_title(session: &Session, window: TimeWindow, lang: Lang) -> String {
     strings::SPACETIME_LABEL.fill(
         lang,
         &[
@@ -216,7 +216,7 @@ pub(super) fn step_time_us(session: &Session, step: u64) -> u64 {
 }
 
 /// Returns `(name, colour, is_reply)` for each message type in the window, in the lab's order.
-fn message_kinds(lab: &'static Lab, chart: &Chart) -> Vec<(&'static str, u8, bool)> {
+fn message_kinds(lab: &'static Lab, chart: &SpacetimeChart) -> Vec<(&'static str, u8, bool)> {
     let seen: VecSet<(&str, bool)> =
         chart.arrows.iter().map(|arrow| (arrow.body.name(), arrow.body.is_reply())).collect();
     let known = lab.kinds.iter().flat_map(|kind| [(kind.name, kind.ink, false), (kind.name, kind.ink, true)]);
@@ -296,7 +296,7 @@ pub(super) fn draw_axis(canvas: &mut Canvas<'_>, labels: &mut Labels) {
 }
 
 /// Returns a tick interval of 1, 2 or 5 times a power of ten that keeps labels at least 70 pixels apart.
-fn tick_interval_us(window: Window, width: f64) -> u64 {
+fn tick_interval_us(window: TimeWindow, width: f64) -> u64 {
     let length_us = window.until_us - window.from_us;
     let min_us = (length_us as f64 * 70.0 / width.max(1.0)) as u64;
     let mut unit_us = 1;
@@ -444,7 +444,7 @@ pub(super) fn label_epochs(canvas: &mut Canvas<'_>, labels: &mut Labels, lane: &
     }
 }
 
-pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, chart: &Chart) {
+pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, chart: &SpacetimeChart) {
     let area = canvas.area();
     let style = Style::stroke(ColorToken::Danger, 1.5);
     for (partition, until_us) in &chart.partitions {
@@ -499,10 +499,10 @@ pub(super) fn draw_faults(canvas: &mut Canvas<'_>, labels: &mut Labels, faults: 
     }
 }
 
-pub(super) fn draw_marks(canvas: &mut Canvas<'_>, labels: &mut Labels, marks: &[Mark]) {
+pub(super) fn draw_marks(canvas: &mut Canvas<'_>, labels: &mut Labels, marks: &[EventMarker]) {
     let window = canvas.window;
     // Draw the most important markers last, so that they are on top.
-    let mut marks: Vec<&Mark> =
+    let mut marks: Vec<&EventMarker> =
         marks.iter().filter(|mark| (window.from_us..=window.until_us).contains(&mark.at_us)).collect();
     sort_by_key(&mut marks, |mark| mark.kind);
     for mark in marks {
@@ -563,7 +563,7 @@ mod tests {
 
     #[test]
     fn ticks_fall_on_round_times() {
-        let window = |from_us, until_us| Window { from_us, until_us };
+        let window = |from_us, until_us| TimeWindow { from_us, until_us };
         assert_eq!(tick_interval_us(window(0, 400_000), 1000.0), 50_000);
         assert_eq!(tick_interval_us(window(0, 1_000), 1000.0), 100);
         assert_eq!(tick_interval_us(window(0, 10), 1000.0), 1);

@@ -22,7 +22,7 @@ const HANDLE_RADIUS: f64 = 5.0;
 
 /// A time for each node, in microseconds. Events at exactly that time are inside the cut.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Frontier(VecMap<NodeId, u64>);
+pub struct CutFrontier(VecMap<NodeId, u64>);
 
 /// A message that crosses a frontier.
 #[derive(Clone, Debug)]
@@ -52,7 +52,7 @@ pub struct CutState {
     pub totals: Option<(u64, u64)>,
 }
 
-impl Frontier {
+impl CutFrontier {
     /// Creates a frontier with every node at `at_us`.
     pub fn at_time(session: &Session, at_us: u64) -> Self {
         Self(session.world().nodes().map(|node| (node.id, at_us)).collect())
@@ -184,7 +184,7 @@ pub fn draw_frontier(
     scene: Scene,
     session: &Session,
     options: &PanelOptions<'_>,
-    frontier: &Frontier,
+    frontier: &CutFrontier,
     cut_state: &CutState,
 ) -> Scene {
     let mut canvas = Canvas {
@@ -202,7 +202,7 @@ pub fn draw_frontier(
     canvas.scene
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &Frontier, cut_state: &CutState) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &CutState) {
     let color = if cut_state.is_consistent() { ColorToken::Ok } else { ColorToken::Danger };
     let area = canvas.area();
     let crossed = canvas.rows.iter().filter_map(|placement| {
@@ -239,7 +239,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &Frontier, cut_state: &Cut
 
 #[cfg(test)]
 mod tests {
-    use super::super::{LaneLayout, Window, natural_order, place_lanes};
+    use super::super::{LaneLayout, TimeWindow, natural_order, place_lanes};
     use super::*;
     use crate::examples::open;
 
@@ -271,10 +271,10 @@ mod tests {
         let session = session();
         let (from, to, sent_us, received_us) = first_throw(&session, 300_000);
         for at_us in [0, sent_us, received_us, 999_999] {
-            assert!(Frontier::at_time(&session, at_us).evaluate(&session).is_consistent(), "{at_us}");
+            assert!(CutFrontier::at_time(&session, at_us).evaluate(&session).is_consistent(), "{at_us}");
         }
         let cut_at = |times: [(NodeId, u64); 2]| {
-            let mut frontier = Frontier::at_time(&session, sent_us - 1);
+            let mut frontier = CutFrontier::at_time(&session, sent_us - 1);
             times.into_iter().for_each(|(node, at_us)| frontier.set_time(&[node], at_us));
             frontier.evaluate(&session)
         };
@@ -301,7 +301,7 @@ mod tests {
     fn handles_are_drawn_and_hit_tested() {
         let session = session();
         let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
-        let window = Window { from_us: 200_000, until_us: 600_000 };
+        let window = TimeWindow { from_us: 200_000, until_us: 600_000 };
         let options = PanelOptions {
             window,
             width: 900.0,
@@ -311,7 +311,7 @@ mod tests {
             cone_step: None,
             cause_steps: &[],
         };
-        let mut frontier = Frontier::at_time(&session, 400_000);
+        let mut frontier = CutFrontier::at_time(&session, 400_000);
         frontier.set_time(&[NodeId::server(2)], 500_000);
         let scene = Scene::new(options.width, options.height(), "");
         let scene = draw_frontier(scene, &session, &options, &frontier, &CutState::default());

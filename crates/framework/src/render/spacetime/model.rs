@@ -7,23 +7,23 @@ use faultscope_sim::{
     StepKind, World,
 };
 
-use super::{MAX_STEPS, TooManySteps, Window, lanes};
+use super::{MAX_STEPS, TimeWindow, TooManySteps, lanes};
 use crate::lab::appearance::Outline;
 use crate::lab::i18n::{self, Lang};
 use crate::run::session::Session;
-use crate::run::span::Span;
+use crate::run::step_range::StepRange;
 
 /// The contents of a space-time diagram.
 #[derive(Clone, Debug)]
-pub struct Chart {
+pub struct SpacetimeChart {
     /// The time range covered.
-    pub window: Window,
+    pub window: TimeWindow,
     /// The lanes, from top to bottom.
     pub lanes: Vec<Lane>,
     /// The messages that overlap the window, in send order.
     pub arrows: Vec<MessageArrow>,
     /// The event markers on lanes, in step order.
-    pub marks: Vec<Mark>,
+    pub marks: Vec<EventMarker>,
     /// The interventions, in step order.
     pub interventions: Vec<Intervention>,
     /// The network partitions, each with its heal time, or `None` if it is still active.
@@ -106,7 +106,7 @@ pub enum MessageOutcome {
 
 /// An event marker on a lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Mark {
+pub struct EventMarker {
     /// The step number.
     pub step: u64,
     /// The step's time, in microseconds.
@@ -162,10 +162,10 @@ pub enum InterventionEffect {
 ///
 /// # Errors
 /// Returns [`TooManySteps`] if the window has more than [`MAX_STEPS`] steps.
-pub fn chart(session: &Session, window: Window, lang: Lang) -> Result<Chart, TooManySteps> {
+pub fn chart(session: &Session, window: TimeWindow, lang: Lang) -> Result<SpacetimeChart, TooManySteps> {
     let until_us = window.until_us.max(window.from_us + 1);
-    let window = Window { until_us, ..window };
-    let span = Span::from_times(session, window.from_us, window.until_us);
+    let window = TimeWindow { until_us, ..window };
+    let span = StepRange::from_times(session, window.from_us, window.until_us);
     let steps = (span.last + 1).saturating_sub(span.first);
     if steps > MAX_STEPS {
         let offset = (span.first + MAX_STEPS - 2) as usize;
@@ -188,19 +188,19 @@ pub fn chart(session: &Session, window: Window, lang: Lang) -> Result<Chart, Too
 
 struct ChartBuilder<'a> {
     session: &'a Session,
-    window: Window,
+    window: TimeWindow,
     lang: Lang,
     lanes: VecMap<NodeId, Vec<LaneSegment>>,
     /// Messages without a known outcome, by id.
     pending: VecMap<u64, MessageArrow>,
     arrows: Vec<MessageArrow>,
-    marks: Vec<Mark>,
+    marks: Vec<EventMarker>,
     interventions: Vec<Intervention>,
     partitions: Vec<(NetworkPartition, Option<u64>)>,
 }
 
 impl<'a> ChartBuilder<'a> {
-    fn new(session: &'a Session, window: Window, lang: Lang) -> Self {
+    fn new(session: &'a Session, window: TimeWindow, lang: Lang) -> Self {
         Self {
             session,
             window,
@@ -378,10 +378,10 @@ impl<'a> ChartBuilder<'a> {
         } else {
             MarkKind::Step
         };
-        self.marks.push(Mark { step: step.number, at_us: step.at_us, node, kind });
+        self.marks.push(EventMarker { step: step.number, at_us: step.at_us, node, kind });
     }
 
-    fn finish(mut self, world: &World) -> Chart {
+    fn finish(mut self, world: &World) -> SpacetimeChart {
         // Add an arrow for each copy that is still in flight.
         for message in world.messages_in_flight() {
             let Some(arrow) = self.pending.get(&message.id) else { continue };
@@ -400,7 +400,7 @@ impl<'a> ChartBuilder<'a> {
             .into_iter()
             .map(|node| Lane { node, segments: self.lanes.remove(&node).unwrap_or_default() })
             .collect();
-        Chart {
+        SpacetimeChart {
             window: self.window,
             lanes,
             arrows: self.arrows,

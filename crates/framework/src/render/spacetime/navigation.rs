@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{IndexEntry, StepKind};
 
-use super::model::{Chart, MessageOutcome};
+use super::model::{MessageOutcome, SpacetimeChart};
 use crate::run::session::Session;
 
 /// The maximum number of steps scanned for a neighbour.
@@ -46,13 +46,13 @@ pub fn nearest_step(
 }
 
 /// Returns the step that sent the message received at `step`, if it is in the chart.
-pub fn sending_step(chart: &Chart, step: u64) -> Option<u64> {
+pub fn sending_step(chart: &SpacetimeChart, step: u64) -> Option<u64> {
     let is_match = |outcome: MessageOutcome| matches!(outcome, MessageOutcome::Received { step: received, .. } if received == step);
     chart.arrows.iter().find(|arrow| is_match(arrow.outcome)).and_then(|arrow| arrow.sent_step)
 }
 
 /// Returns the first step that received a message sent at `step`.
-pub fn receiving_step(chart: &Chart, step: u64) -> Option<u64> {
+pub fn receiving_step(chart: &SpacetimeChart, step: u64) -> Option<u64> {
     let sent = chart.arrows.iter().filter(|arrow| arrow.sent_step == Some(step));
     let received = sent.filter_map(|arrow| match arrow.outcome {
         MessageOutcome::Received { step, .. } => Some(step),
@@ -63,7 +63,7 @@ pub fn receiving_step(chart: &Chart, step: u64) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Window, chart};
+    use super::super::{TimeWindow, chart};
     use super::*;
     use crate::examples::open;
     use crate::lab::i18n::Lang;
@@ -116,7 +116,7 @@ mod tests {
     #[test]
     fn message_navigation_links_send_and_receive() {
         let session = session();
-        let chart = chart(&session, Window { from_us: 500_000, until_us: 1_000_000 }, Lang::En).unwrap();
+        let chart = chart(&session, TimeWindow { from_us: 500_000, until_us: 1_000_000 }, Lang::En).unwrap();
         let mut walks = 0;
         for arrow in &chart.arrows {
             if let (Some(sent), MessageOutcome::Received { step, .. }) = (arrow.sent_step, arrow.outcome) {

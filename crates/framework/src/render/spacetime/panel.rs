@@ -6,11 +6,11 @@ use faultscope_core::collections::sort_by_key;
 use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 
 use super::cone::CausalCone;
-use super::density::Density;
+use super::density::MessageDensity;
 use super::draw::{self, Canvas, LanePlacement, step_time_us, total_height};
 use super::labels::Labels;
-use super::model::{Chart, Mark, MarkKind, MessageOutcome};
-use super::{Window, arrows, x_within};
+use super::model::{EventMarker, MarkKind, MessageOutcome, SpacetimeChart};
+use super::{TimeWindow, arrows, x_within};
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
 
@@ -24,7 +24,7 @@ const FUTURE_OPACITY: f32 = 0.45;
 #[derive(Clone, Copy, Debug)]
 pub struct PanelOptions<'a> {
     /// The visible time range.
-    pub window: Window,
+    pub window: TimeWindow,
     /// The width in CSS pixels, all of which the lanes fill.
     pub width: f64,
     /// The visible lanes and their positions.
@@ -70,18 +70,18 @@ impl PanelOptions<'_> {
 
 /// The data that a panel displays.
 #[derive(Clone, Copy, Debug)]
-pub enum Content<'a> {
+pub enum PanelContent<'a> {
     /// Individual steps and messages from a chart that covers the window, with an optional causal cone.
-    Detailed(&'a Chart, Option<&'a CausalCone>),
+    Detailed(&'a SpacetimeChart, Option<&'a CausalCone>),
     /// A zoomed-out message histogram.
-    Dense(&'a Density),
+    Dense(&'a MessageDensity),
 }
 
 /// Renders a panel.
-pub fn panel(session: &Session, content: Content<'_>, options: &PanelOptions<'_>) -> Scene {
+pub fn panel(session: &Session, content: PanelContent<'_>, options: &PanelOptions<'_>) -> Scene {
     let (until_us, partitions) = match content {
-        Content::Detailed(chart, _) => (chart.window.until_us, &chart.partitions[..]),
-        Content::Dense(density) => (density.window.until_us, &[][..]),
+        PanelContent::Detailed(chart, _) => (chart.window.until_us, &chart.partitions[..]),
+        PanelContent::Dense(density) => (density.window.until_us, &[][..]),
     };
     let title = draw::window_title(session, options.window, options.lang);
     let mut canvas = Canvas {
@@ -98,10 +98,10 @@ pub fn panel(session: &Session, content: Content<'_>, options: &PanelOptions<'_>
     let mut labels = Labels::new(canvas.scene.viewport());
     draw::draw_axis(&mut canvas, &mut labels);
     match content {
-        Content::Detailed(chart, cone) => {
+        PanelContent::Detailed(chart, cone) => {
             draw_detailed(&mut canvas, &mut labels, session, chart, cone, options);
         }
-        Content::Dense(density) => draw_dense(&mut canvas, &mut labels, density),
+        PanelContent::Dense(density) => draw_dense(&mut canvas, &mut labels, density),
     }
     cover_unsimulated(&mut canvas, session.end_us());
     draw_cause_markers(&mut canvas, session, options.cause_steps);
@@ -112,7 +112,7 @@ fn draw_detailed(
     canvas: &mut Canvas<'_>,
     labels: &mut Labels,
     session: &Session,
-    chart: &Chart,
+    chart: &SpacetimeChart,
     cone: Option<&CausalCone>,
     options: &PanelOptions<'_>,
 ) {
@@ -138,11 +138,11 @@ fn draw_detailed(
         None => 1.0,
     });
     // Thin and shared lanes have space only for crashes and violations.
-    let is_visible = |mark: &&Mark| {
+    let is_visible = |mark: &&EventMarker| {
         let is_critical = matches!(mark.kind, MarkKind::Crash | MarkKind::Violation);
         is_critical || canvas.row(mark.node).is_some_and(|placement| !placement.row.is_thin)
     };
-    let marks: Vec<Mark> = chart.marks.iter().filter(is_visible).copied().collect();
+    let marks: Vec<EventMarker> = chart.marks.iter().filter(is_visible).copied().collect();
     draw::draw_marks(canvas, labels, &marks);
     for lane in &chart.lanes {
         draw::label_epochs(canvas, labels, lane);
@@ -201,7 +201,7 @@ fn draw_cause_markers(canvas: &mut Canvas<'_>, session: &Session, steps: &[u64])
     }
 }
 
-fn draw_dense(canvas: &mut Canvas<'_>, labels: &mut Labels, density: &Density) {
+fn draw_dense(canvas: &mut Canvas<'_>, labels: &mut Labels, density: &MessageDensity) {
     for lane in &density.lanes {
         draw::draw_lane(canvas, lane);
     }
@@ -265,7 +265,7 @@ mod tests {
         session
     }
 
-    fn panel_options(rows: &[LanePlacement], window: Window) -> PanelOptions<'_> {
+    fn panel_options(rows: &[LanePlacement], window: TimeWindow) -> PanelOptions<'_> {
         PanelOptions {
             window,
             width: 900.0,
@@ -281,12 +281,12 @@ mod tests {
     fn cropped_chart_matches_chart_of_the_window() {
         let session = session();
         let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
-        let window = Window { from_us: 900_000, until_us: 1_100_000 };
-        let wide = chart(&session, Window { from_us: 700_000, until_us: 1_300_000 }, Lang::En).unwrap();
+        let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
+        let wide = chart(&session, TimeWindow { from_us: 700_000, until_us: 1_300_000 }, Lang::En).unwrap();
         let exact = chart(&session, window, Lang::En).unwrap();
         let options = panel_options(&rows, window);
-        let lines = |chart: &Chart| {
-            let scene = panel(&session, Content::Detailed(chart, None), &options);
+        let lines = |chart: &SpacetimeChart| {
+            let scene = panel(&session, PanelContent::Detailed(chart, None), &options);
             let lines =
                 scene.layer(Layer::Messages).iter().filter(|mark| matches!(mark.shape, Shape::Line { .. }));
             lines.map(|mark| mark.hit_target).collect::<std::collections::BTreeSet<_>>()
@@ -302,7 +302,7 @@ mod tests {
         let mut layout = LaneLayout::default();
         layout.thin.insert(NodeId::server(2));
         let rows = place_lanes(layout.rows(&natural_order(&session)), 24.0);
-        let options = panel_options(&rows, Window { from_us: 900_000, until_us: 1_100_000 });
+        let options = panel_options(&rows, TimeWindow { from_us: 900_000, until_us: 1_100_000 });
         assert_eq!(options.time(options.x(1_000_000)), 1_000_000);
         assert_eq!(options.time(-9_999_999.0), 0);
         assert!(options.row_at(1.0).is_none() && options.row_at(options.height() - 1.0).is_none());
@@ -315,12 +315,12 @@ mod tests {
     #[test]
     fn hiding_a_lane_hides_its_messages() {
         let session = session();
-        let window = Window { from_us: 900_000, until_us: 1_100_000 };
+        let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
         let chart = chart(&session, window, Lang::En).unwrap();
         let mut layout = LaneLayout::default();
         let count = |layout: &LaneLayout| {
             let rows = place_lanes(layout.rows(&natural_order(&session)), 24.0);
-            panel(&session, Content::Detailed(&chart, None), &panel_options(&rows, window))
+            panel(&session, PanelContent::Detailed(&chart, None), &panel_options(&rows, window))
                 .layer(Layer::Messages)
                 .len()
         };
@@ -332,13 +332,13 @@ mod tests {
     #[test]
     fn causal_cone_is_circled_and_shaded() {
         let session = session();
-        let window = Window { from_us: 900_000, until_us: 1_100_000 };
+        let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
         let chart = chart(&session, window, Lang::En).unwrap();
         let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
         let step = session.run().steps_until(1_000_000);
         let cone = cone(&session, step, window);
         let options = PanelOptions { cone_step: Some(step), ..panel_options(&rows, window) };
-        let scene = panel(&session, Content::Detailed(&chart, Some(&cone)), &options);
+        let scene = panel(&session, PanelContent::Detailed(&chart, Some(&cone)), &options);
         let has = |color: ColorToken| scene.marks().any(|mark| mark.style.fill == Some(color));
         assert!(has(ColorToken::WashStrong) && has(ColorToken::Wash));
         assert_eq!(scene.layer(Layer::Selection).len(), 1);
@@ -347,7 +347,7 @@ mod tests {
     #[test]
     fn causes_are_numbered_at_both_zoom_levels() {
         let session = session();
-        let window = Window { from_us: 900_000, until_us: 1_100_000 };
+        let window = TimeWindow { from_us: 900_000, until_us: 1_100_000 };
         let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
         let step = session.run().steps_until(1_000_000);
         // Markers for the same step are drawn side by side, and those out of view are omitted.
@@ -355,7 +355,7 @@ mod tests {
             PanelOptions { cause_steps: &[step, step - 20, 1, step], ..panel_options(&rows, window) };
         let single = chart(&session, window, Lang::En).unwrap();
         let dense = density(&session, window, 100, Lang::En);
-        for content in [Content::Detailed(&single, None), Content::Dense(&dense)] {
+        for content in [PanelContent::Detailed(&single, None), PanelContent::Dense(&dense)] {
             let scene = panel(&session, content, &options);
             let numbers = scene.layer(Layer::Selection).iter().filter_map(|mark| match &mark.shape {
                 Shape::Text(text) => Some((text.content.to_string(), text.at.x.round() as i64)),
@@ -370,10 +370,10 @@ mod tests {
     #[test]
     fn density_view_draws_histograms() {
         let session = session();
-        let window = Window { from_us: 0, until_us: session.end_us() };
+        let window = TimeWindow { from_us: 0, until_us: session.end_us() };
         let rows = place_lanes(LaneLayout::default().rows(&natural_order(&session)), 24.0);
         let summary = density(&session, window, 100, Lang::En);
-        let scene = panel(&session, Content::Dense(&summary), &panel_options(&rows, window));
+        let scene = panel(&session, PanelContent::Dense(&summary), &panel_options(&rows, window));
         let bars =
             scene.layer(Layer::Links).iter().filter(|mark| mark.style.fill == Some(ColorToken::Rule)).count();
         assert!(bars > 100, "{bars}");

@@ -10,7 +10,7 @@ use super::parser::{parse_predicate, resolve_node};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, is_free_action};
 use crate::lab::Lab;
 use crate::lab::i18n::{Lang, LocalizedString};
-use crate::run::playback::{Pace, Transition};
+use crate::run::playback::{CursorTransition, Pace};
 use crate::run::predicate::{Predicate, PredicateMatcher};
 use crate::run::session::{CursorPosition, Session, push_name};
 
@@ -182,7 +182,7 @@ impl Player {
 
     /// Rewinds a session from the current lesson step to the previous one, discards later simulation steps
     /// and returns the transition forward.
-    pub fn transition(&self, session: &mut Session) -> Transition {
+    pub fn transition(&self, session: &mut Session) -> CursorTransition {
         let (from, waypoints, pace) = match &self.checkpoints[..] {
             [.., before, here] => {
                 (before.position, &here.waypoints[..], self.step().map_or(Pace::Instant, |step| step.pace))
@@ -345,7 +345,7 @@ impl Player {
     ///
     /// # Errors
     /// Returns [`LessonError`] if the solution fails.
-    pub fn solve(&mut self, session: &mut Session) -> Result<Option<Transition>, LessonError> {
+    pub fn solve(&mut self, session: &mut Session) -> Result<Option<CursorTransition>, LessonError> {
         let Some(goal) = self.goal() else { return Ok(None) };
         self.restore(session)?;
         let from = session.cursor_position();
@@ -391,8 +391,8 @@ fn rewind_for_transition(
     from: CursorPosition,
     waypoints: &[CursorPosition],
     pace: Pace,
-) -> Transition {
-    let transition = Transition::new(session.run(), from, waypoints, pace);
+) -> CursorTransition {
+    let transition = CursorTransition::new(session.run(), from, waypoints, pace);
     session.go_to(from, MAX_UNTIL_STEPS);
     session.discard_future();
     transition

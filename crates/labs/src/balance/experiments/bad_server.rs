@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -24,13 +24,14 @@ const FAILURE_MS: u64 = 1;
 /// The fraction of time that a server which misses two of every three checks is up.
 const UPTIME_FRACTION: f64 = 0.23;
 
-fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let latency_ms = settings.number(setting::WAY);
-    let series = |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| {
-        let mut statistics = mean_with_reference(formula, words::FORMULA);
-        statistics.push(ReportedStatistic::with_reference(Statistic::MEDIAN, measured, source));
-        Series { name: name.to_owned(), measure: Measure::Fraction, statistics, trial }
-    };
+    let series =
+        |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
+            let mut statistics = mean_with_reference(formula, words::FORMULA);
+            statistics.push(ReportedStatistic::with_reference(Statistic::MEDIAN, measured, source));
+            TrialSeries { name: name.to_owned(), measure: SampleUnit::Fraction, statistics, trial }
+        };
     // Each server has about a third of the closed-loop users. A request takes four network hops from client
     // to server and back.
     let (error_ms, success_ms) = (4 * latency_ms + FAILURE_MS, 4 * latency_ms + SERVICE_MS);
@@ -51,20 +52,20 @@ fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Returns the fraction of requests that fail between `from_us` and `until_us`.
-fn failure_rate(run: &mut Run, from_us: u64, until_us: u64) -> Sample {
+fn failure_rate(run: &mut Run, from_us: u64, until_us: u64) -> TrialSample {
     run.play_until(from_us, u64::MAX);
     let before = request_counts(run);
     run.play_until(until_us, u64::MAX);
     let after = request_counts(run);
     if after.total > before.total {
-        Sample::Value((after.failed - before.failed) / (after.total - before.total))
+        TrialSample::Value((after.failed - before.failed) / (after.total - before.total))
     } else {
-        Sample::Discarded
+        TrialSample::Discarded
     }
 }
 
 /// Runs 30 closed-loop users against three servers: one fails immediately, the others take 100 ms.
-fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> Sample {
+fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> TrialSample {
     let latency_us = format!("{}-{}", latency_ms * 500, latency_ms * 1_500);
     // Use generous timeouts so that high latency is not mistaken for a fault.
     let overrides = [
@@ -112,7 +113,7 @@ pub(super) fn flapping_run(seed: u64, fall: u64, until_us: u64) -> (Run, u64) {
     (new_run(actions), first_crash_us)
 }
 
-fn flapping_trial(seed: u64) -> Sample {
+fn flapping_trial(seed: u64) -> TrialSample {
     const PERIODS: u64 = 10;
     let (mut run, since_us) = flapping_run(seed, 3, (PERIODS + 1) * FLAP_PERIOD_US);
     failure_rate(&mut run, since_us, since_us + PERIODS * FLAP_PERIOD_US)

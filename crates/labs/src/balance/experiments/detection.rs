@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -27,12 +27,12 @@ const OBSERVATION_LIMIT_US: u64 = 150_000_000;
 /// The number of connections that the host of a hung server accepts.
 const BACKLOG: f64 = 128.0;
 
-fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let fall = settings.number(setting::FALL);
     let series = |name: &str,
                   formula_s: Option<f64>,
                   measured_s: Option<f64>,
-                  trial: Box<dyn Fn(u64) -> Sample + Send + Sync>| {
+                  trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
         let mut statistics = formula_s
             .map_or_else(Vec::new, |formula_s| mean_with_reference(formula_s * SECOND_US, words::FORMULA));
         if let Some(measured_s) = measured_s.filter(|_| fall == 3) {
@@ -44,7 +44,7 @@ fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
         } else if statistics.is_empty() {
             statistics.push(ReportedStatistic::new(Statistic::MEDIAN));
         }
-        Series { name: name.to_owned(), measure: Measure::Time, statistics, trial }
+        TrialSeries { name: name.to_owned(), measure: SampleUnit::Time, statistics, trial }
     };
     // A crashed server refuses immediately; each check of a hung server also waits for the timeout.
     let refused_s = (fall as f64 - 0.5) * CHECK_INTERVAL_S;
@@ -77,7 +77,7 @@ fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 const FAULT_US: u64 = 3_000_000;
 
 /// Returns the time from the fault until n3 is marked down.
-fn detection_time(mut run: Run, fault_us: u64) -> Sample {
+fn detection_time(mut run: Run, fault_us: u64) -> TrialSample {
     let server = NodeId::server(3);
     let mut marked_us = None;
     for until_us in (fault_us..=fault_us + OBSERVATION_LIMIT_US).step_by(1_000_000) {
@@ -92,8 +92,8 @@ fn detection_time(mut run: Run, fault_us: u64) -> Sample {
             break;
         }
     }
-    marked_us.map_or(Sample::Censored(OBSERVATION_LIMIT_US as f64), |at_us| {
-        Sample::Value(at_us.saturating_sub(fault_us) as f64)
+    marked_us.map_or(TrialSample::Censored(OBSERVATION_LIMIT_US as f64), |at_us| {
+        TrialSample::Value(at_us.saturating_sub(fault_us) as f64)
     })
 }
 
@@ -103,7 +103,7 @@ fn trial(
     fall: u64,
     fault: Action,
     extra_actions: Vec<ScheduledAction>,
-) -> Sample {
+) -> TrialSample {
     let fault_us = FAULT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..2_000_000));
     let actions = extra_actions.into_iter().chain([at(fault_us, fault)]).collect();
     detection_time(
@@ -112,12 +112,12 @@ fn trial(
     )
 }
 
-fn crash_trial(seed: u64, fall: u64) -> Sample {
+fn crash_trial(seed: u64, fall: u64) -> TrialSample {
     trial(seed, HAPROXY, fall, crash(3), Vec::new())
 }
 
 /// Measures detection of a server that crashed before its first check.
-fn never_seen_trial(seed: u64, fall: u64) -> Sample {
+fn never_seen_trial(seed: u64, fall: u64) -> TrialSample {
     detection_time(
         run_from_preset(
             HAPROXY,
@@ -130,12 +130,12 @@ fn never_seen_trial(seed: u64, fall: u64) -> Sample {
 }
 
 /// Measures detection of a hung process on a live host.
-fn hang_trial(seed: u64, product: ProductPreset, fall: u64, rate: u64) -> Sample {
+fn hang_trial(seed: u64, product: ProductPreset, fall: u64, rate: u64) -> TrialSample {
     let hang = command(NodeId::server(3), "answer never");
     trial(seed, product, fall, hang, vec![at(1_000_000, set_load("rate", rate))])
 }
 
-fn flapping_trial(seed: u64, fall: u64) -> Sample {
+fn flapping_trial(seed: u64, fall: u64) -> TrialSample {
     let (run, since_us) = flapping_run(seed, fall, OBSERVATION_LIMIT_US);
     detection_time(run, since_us)
 }
@@ -147,10 +147,10 @@ mod tests {
     /// A hang is detected by an HTTP check, or by a TCP check once the backlog is full.
     #[test]
     fn hang_detection_depends_on_check_kind() {
-        let seconds = |sample: Sample| sample.lower_bound().unwrap() / SECOND_US;
+        let seconds = |sample: TrialSample| sample.lower_bound().unwrap() / SECOND_US;
         assert!((9.9..12.1).contains(&seconds(hang_trial(1, HTTP_CHECK, 3, 0))));
         assert!((22.0..26.0).contains(&seconds(hang_trial(1, TCP_CHECK, 3, 30))));
-        assert_eq!(hang_trial(1, TCP_CHECK, 3, 0), Sample::Censored(OBSERVATION_LIMIT_US as f64));
+        assert_eq!(hang_trial(1, TCP_CHECK, 3, 0), TrialSample::Censored(OBSERVATION_LIMIT_US as f64));
     }
 
     /// Failures must be consecutive, unless the server has never responded.
@@ -158,7 +158,7 @@ mod tests {
     fn fall_threshold_applies_after_first_success() {
         assert!(crash_trial(1, 3).lower_bound() > Some(3.9e6));
         assert!(never_seen_trial(1, 3).lower_bound() < Some(2.1e6));
-        assert_eq!(flapping_trial(1, 3), Sample::Censored(OBSERVATION_LIMIT_US as f64));
-        assert!(matches!(flapping_trial(1, 2), Sample::Value(_)), "two consecutive checks should fail");
+        assert_eq!(flapping_trial(1, 3), TrialSample::Censored(OBSERVATION_LIMIT_US as f64));
+        assert!(matches!(flapping_trial(1, 2), TrialSample::Value(_)), "two consecutive checks should fail");
     }
 }

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -17,7 +17,7 @@ use crate::balance::Step;
 pub(in crate::balance) static OUTAGE: Experiment =
     experiment::BALANCE_OUTAGE.build(40, Vec::new, build_series);
 
-fn build_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {
         let mut statistics = mean_with_reference(formula_us, words::FORMULA);
         statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, words::NGINX));
@@ -25,7 +25,7 @@ fn build_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
             let (actions, healthy_at_us) = actions(seed);
             outage_duration_us(seed, actions, healthy_at_us)
         });
-        Series { name: name.to_owned(), measure: Measure::Time, statistics, trial }
+        TrialSeries { name: name.to_owned(), measure: SampleUnit::Time, statistics, trial }
     };
     Ok(vec![
         // The first server returns ten seconds after its ejection, and the last was ejected two seconds after
@@ -59,7 +59,7 @@ fn restarts(seed: u64) -> (Vec<ScheduledAction>, u64) {
 }
 
 /// Returns the time from the first rejection after `healthy_at_us` to the next successful request.
-fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u64) -> Sample {
+fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u64) -> TrialSample {
     let (mut since_us, mut duration_us) = (None, None);
     run_from_preset(NGINX, &[], seed, actions).play_with_observer(20_000_000, u64::MAX, |_, step| {
         for note in Step::from(step).notes() {
@@ -74,7 +74,7 @@ fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u
             }
         }
     });
-    duration_us.map_or(Sample::Value(0.0), |duration_us| Sample::Value(duration_us as f64))
+    duration_us.map_or(TrialSample::Value(0.0), |duration_us| TrialSample::Value(duration_us as f64))
 }
 
 #[cfg(test)]

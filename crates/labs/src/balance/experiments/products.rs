@@ -1,6 +1,6 @@
 //! Presets that model HAProxy and nginx, each with a run that demonstrates the measured behaviour.
 
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_sim::{Run, ScheduledAction};
 

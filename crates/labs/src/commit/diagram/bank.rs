@@ -8,7 +8,7 @@ use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::MONEY;
 use crate::commit::Node;
-use crate::commit::history::Transfer;
+use crate::commit::diagram_history::Transfer;
 use crate::commit::node_view::{self, TransactionStatus};
 use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
 

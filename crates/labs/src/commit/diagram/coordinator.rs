@@ -12,7 +12,7 @@ use faultscope_protocol::commit::{
 use faultscope_scene::{ColorToken, Icon, Rect};
 
 use crate::commit::Node;
-use crate::commit::history::Transfer;
+use crate::commit::diagram_history::Transfer;
 use crate::commit::node_view::{self, EntryKind};
 use crate::commit::strings::{self, bank_letter};
 

@@ -7,7 +7,7 @@ use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
 use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
 
-use super::super::history::{MAX_ARRIVALS, MAX_PHI_SAMPLES, OBSERVER, Observations, SECOND_OBSERVER};
+use super::super::diagram_history::{MAX_ARRIVALS, MAX_PHI_SAMPLES, OBSERVER, Observations, SECOND_OBSERVER};
 use super::super::{Node, World, strings};
 
 /// The number of ping results that a member keeps.
@@ -16,7 +16,7 @@ const PING_WINDOW: u64 = 10;
 const SIGNAL: Tint = Tint::owner(0);
 
 /// The observer's data about one peer.
-pub(super) struct Evidence<'a> {
+pub(super) struct PeerEvidence<'a> {
     pub(super) world: World<'a>,
     pub(super) params: &'a Params,
     pub(super) history: &'a Observations,
@@ -25,14 +25,14 @@ pub(super) struct Evidence<'a> {
 }
 
 /// A time axis on which the present keeps its place, even at the start of a run.
-struct Scroll {
+struct ScrollingAxis {
     rect: Rect,
     axis: TimeAxis,
     /// The length of the visible past, which is added to every time to keep the axis positive.
     past_us: u64,
 }
 
-impl Scroll {
+impl ScrollingAxis {
     fn new(rect: Rect, now_us: u64, past_us: u64, future_us: u64) -> Self {
         Self { rect, axis: TimeAxis { from_us: now_us, until_us: now_us + past_us + future_us }, past_us }
     }
@@ -56,7 +56,7 @@ fn format_whole_millis(us: u64) -> String {
     format_millis(us / 1_000 * 1_000)
 }
 
-impl Evidence<'_> {
+impl PeerEvidence<'_> {
     /// Draws the evidence and the verdict in a lane.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>, lane: Rect) {
         let (lang, now_us) = (diagram.lang(), diagram.now_us());
@@ -78,7 +78,7 @@ impl Evidence<'_> {
     fn draw_heartbeats(&self, widgets: &mut Widgets<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
         let mut trace = lane.centered(lane.width, 84.0);
         let past_us = (5 * self.params.timeout_us / 2).min(MAX_ARRIVALS as u64 * self.params.interval_us);
-        let scroll = Scroll::new(trace, now_us, past_us, 3 * past_us / 5);
+        let scroll = ScrollingAxis::new(trace, now_us, past_us, 3 * past_us / 5);
         let labels = trace.take_bottom(if trace.height >= 42.0 { 15.0 } else { 0.0 });
         let bar = trace.take_bottom((trace.height / 4.0).min(16.0));
         let now_x = scroll.x(now_us);
@@ -167,7 +167,7 @@ impl Evidence<'_> {
         side.take_left(8.0);
         let marks = plot.take_bottom((plot.height / 8.0).min(9.0));
         let past_us = (8 * self.params.interval_us).min((MAX_PHI_SAMPLES as u64 - 1) * self.params.tick_us);
-        let scroll = Scroll::new(plot, now_us, past_us, 0);
+        let scroll = ScrollingAxis::new(plot, now_us, past_us, 0);
         let threshold = f64::from(self.params.threshold);
         let y = |tenths: f64| plot.bottom() - plot.height * (tenths / (1.25 * threshold)).min(1.0);
         let limit = (Point::new(plot.x, y(threshold)), Point::new(plot.right(), y(threshold)));

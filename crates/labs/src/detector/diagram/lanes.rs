@@ -8,10 +8,10 @@ use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerS
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status;
 
-use super::super::appearance::{host_fault, list_or_count};
-use super::super::history::{MAX_LANE_MEMBERS, OBSERVER, Observations};
+use super::super::diagram_history::{MAX_LANE_MEMBERS, OBSERVER, Observations};
+use super::super::node_appearance::{host_fault, list_or_count};
 use super::super::{Node, World, state, strings};
-use super::evidence::Evidence;
+use super::evidence::PeerEvidence;
 
 /// The height of a box's header and of its bottom padding, in pixels.
 const BOX_INSETS: (f64, f64) = (30.0, 6.0);
@@ -65,7 +65,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
                 ColorToken::InkSoft,
             );
         }
-        Evidence { world, params, history, peer: node.id, view }.draw(diagram, lane);
+        PeerEvidence { world, params, history, peer: node.id, view }.draw(diagram, lane);
     }
 }
 

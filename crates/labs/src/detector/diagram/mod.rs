@@ -14,7 +14,7 @@ use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::detector::{DetectionMethod, Message};
 
-use super::history::{OBSERVER, Observations};
+use super::diagram_history::{OBSERVER, Observations};
 use super::{World, strings};
 
 pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {

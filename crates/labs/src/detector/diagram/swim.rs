@@ -10,7 +10,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::detector::{Message, PeerStatus};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
-use super::super::appearance::host_fault;
+use super::super::node_appearance::host_fault;
 use super::super::{Node, World, state, strings};
 
 /// The largest cluster that is drawn as a circle with a full table.
@@ -41,12 +41,12 @@ pub(super) fn gossip_chip(message: &Message, lang: Lang) -> Option<Chip> {
 
 /// The numbers of healthy members that list one member as suspected and as faulty.
 #[derive(Clone, Copy, Default)]
-struct Votes {
+struct SuspicionCounts {
     suspected: usize,
     faulty: usize,
 }
 
-impl Votes {
+impl SuspicionCounts {
     /// Counts the votes on every member, indexed by its number minus one.
     fn count(world: World<'_>) -> Vec<Self> {
         let mut all = vec![Self::default(); world.servers().len()];
@@ -76,7 +76,7 @@ impl Votes {
 }
 
 pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>) {
-    let (members, votes): (Vec<Node<'_>>, _) = (world.servers().collect(), Votes::count(world));
+    let (members, votes): (Vec<Node<'_>>, _) = (world.servers().collect(), SuspicionCounts::count(world));
     let (observers, mut cluster) = (state::healthy_members(world).count(), diagram.area());
     let mut panel = if cluster.width > 1.25 * cluster.height {
         let panel = cluster.take_right((0.42 * cluster.width).min(380.0));
@@ -184,7 +184,13 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
 }
 
 /// Draws how far each suspicion has spread, for clusters too large for the table.
-fn draw_spread(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, ids: &[NodeId], votes: &[Votes]) {
+fn draw_spread(
+    world: World<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    ids: &[NodeId],
+    votes: &[SuspicionCounts],
+) {
     const ROW_HEIGHT: f64 = 30.0;
     let (lang, observers) = (diagram.lang(), state::healthy_members(world).count().max(1) as f64);
     let mut suspects: Vec<_> =

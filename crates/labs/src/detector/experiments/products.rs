@@ -2,9 +2,9 @@
 //! settings.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -97,24 +97,24 @@ pub(in crate::detector) static CORRELATED_FAILURE: Experiment = experiment::DETE
     correlated_failure_series,
 );
 
-fn correlated_failure_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let helpers = settings.number(setting::HELPERS);
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
-        new_series(name, Measure::Time, measured_median(measured_s, words::SERF), move |seed| {
+        new_series(name, SampleUnit::Time, measured_median(measured_s, words::SERF), move |seed| {
             correlated_failure_trial(seed, product, helpers, dead)
         })
     });
     let outages = [("serf, SIGSTOP 3 s", true), ("serf, SIGKILL 3 s", false)].map(|(name, is_paused)| {
-        new_series(name.to_owned(), Measure::Fraction, measured_zero(words::SERF), move |seed| {
+        new_series(name.to_owned(), SampleUnit::Fraction, measured_zero(words::SERF), move |seed| {
             is_reported(seed, is_paused, 3 * SECOND_US)
         })
     });
     Ok(crashes.into_iter().chain(outages).collect())
 }
 
-fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dead: u16) -> Sample {
+fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dead: u16) -> TrialSample {
     let from_us = random_fault_time_us(seed);
     let victim = NodeId::server(KeyedRandom::new(seed, "which", 0, 0).below(u32::from(dead)) as u16 + 1);
     let declares_faulty = |step: &Step| {
@@ -128,7 +128,7 @@ fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dea
 
 /// Returns 1 if a member that is unavailable for `outage_us` is reported as failed or restarted, and 0
 /// otherwise.
-fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> Sample {
+fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> TrialSample {
     let (from_us, victim) = (random_fault_time_us(seed), NodeId::server(5));
     let (fault, recovery) = if is_paused {
         (Action::Pause(victim), Action::Resume(victim))
@@ -144,7 +144,7 @@ fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> Sample {
             .notes()
             .any(|note| matches!(note, Note::Buried { peer } | Note::Restarted { peer } if *peer == victim));
     });
-    Sample::Value(f64::from(u8::from(reported)))
+    TrialSample::Value(f64::from(u8::from(reported)))
 }
 
 /// The front-end service. While it is down the others get no requests, so no other alert fires.
@@ -160,7 +160,7 @@ fn monitor_command(tokens: &[&str]) -> Action {
 pub(in crate::detector) static MISSING_TARGET: Experiment =
     experiment::DETECTOR_ABSENCE.build(60, Vec::new, |_| Ok(missing_target_series()));
 
-fn missing_target_series() -> Vec<Series> {
+fn missing_target_series() -> Vec<TrialSeries> {
     let fires = |note: &MonitorNote| matches!(note, MonitorNote::Fires { cause: AlertKind::Down, .. });
     let is_silent = |note: &MonitorNote| matches!(note, MonitorNote::Silent { .. });
     let is_expired =
@@ -170,7 +170,7 @@ fn missing_target_series() -> Vec<Series> {
                        settings: SettingOverrides,
                        action: Action,
                        predicate: fn(&MonitorNote) -> bool| {
-        new_series(name.to_owned(), Measure::Time, statistic, move |seed| {
+        new_series(name.to_owned(), SampleUnit::Time, statistic, move |seed| {
             // Choose a time that is independent of the scrape phase.
             let from_us = WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..5 * SECOND_US));
             let predicate = |step: &Step| TypedStep::<MonitoringNode>::from(step).notes().any(predicate);
@@ -209,30 +209,30 @@ fn missing_target_series() -> Vec<Series> {
 pub(in crate::detector) static PAGE_DELAY: Experiment =
     experiment::DETECTOR_NOTICE.build(30, Vec::new, |_| Ok(page_delay_series()));
 
-fn page_delay_series() -> Vec<Series> {
-    let make_series = |name: &str, measure, statistic, trial: fn(u64) -> Sample| {
+fn page_delay_series() -> Vec<TrialSeries> {
+    let make_series = |name: &str, measure, statistic, trial: fn(u64) -> TrialSample| {
         new_series(name.to_owned(), measure, statistic, trial)
     };
     let measured = |measured_s| measured_median(measured_s, words::ALERTMANAGER);
     vec![
-        make_series("Alertmanager, alert 1", Measure::Time, measured(30.0), |seed| {
+        make_series("Alertmanager, alert 1", SampleUnit::Time, measured(30.0), |seed| {
             PageLog::record(seed, Vec::new())
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, TARGET)))
         }),
-        make_series("Alertmanager, alert 2, + 40 s", Measure::Time, measured(330.0), |seed| {
+        make_series("Alertmanager, alert 2, + 40 s", SampleUnit::Time, measured(330.0), |seed| {
             let second_crash = vec![at(random_fault_time_us(seed) + 40 * SECOND_US, crash(SECOND_TARGET))];
             PageLog::record(seed, second_crash)
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, SECOND_TARGET)))
         }),
         make_series(
             "Alertmanager, back for 60 s",
-            Measure::Fraction,
+            SampleUnit::Fraction,
             measured_zero(words::ALERTMANAGER),
             |seed| all_clear(seed, Some(60 * SECOND_US)),
         ),
         make_series(
             "Prometheus, SIGKILL",
-            Measure::Time,
+            SampleUnit::Time,
             measured_median(240.0, words::PROMETHEUS),
             false_all_clear,
         ),
@@ -266,11 +266,11 @@ impl PageLog {
     }
 
     /// Returns the time from the first alert to the first page that satisfies `predicate`.
-    fn delay_until(&self, predicate: impl Fn(&[Alert]) -> bool) -> Sample {
+    fn delay_until(&self, predicate: impl Fn(&[Alert]) -> bool) -> TrialSample {
         let paged_us = self.pages.iter().find(|(_, firing)| predicate(firing)).map(|(at_us, _)| *at_us);
         let after = paged_us.zip(self.first_alert_us);
-        after.map_or(Sample::Discarded, |(paged_us, first_alert_us)| {
-            Sample::Value((paged_us - first_alert_us) as f64)
+        after.map_or(TrialSample::Discarded, |(paged_us, first_alert_us)| {
+            TrialSample::Value((paged_us - first_alert_us) as f64)
         })
     }
 }
@@ -285,18 +285,22 @@ fn pages(step: &Step) -> impl Iterator<Item = &Vec<Alert>> {
 
 /// Returns 1 if a resolution is paged when the target recovers for `uptime_us`, or permanently if that is
 /// `None`.
-fn all_clear(seed: u64, uptime_us: Option<u64>) -> Sample {
+fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
     let restart_us = random_fault_time_us(seed)
         + KeyedRandom::new(seed, "back", 0, 0).in_range(&(60 * SECOND_US..200 * SECOND_US));
     let mut actions = vec![at(restart_us, Action::Restart(TARGET))];
     actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, crash(TARGET))));
     let log = PageLog::record(seed, actions);
     let is_resolved = log.pages.iter().any(|(_, firing)| !firing.contains(&(AlertKind::Down, TARGET)));
-    if log.pages.is_empty() { Sample::Discarded } else { Sample::Value(f64::from(u8::from(is_resolved))) }
+    if log.pages.is_empty() {
+        TrialSample::Discarded
+    } else {
+        TrialSample::Value(f64::from(u8::from(is_resolved)))
+    }
 }
 
 /// Returns the time until a false all-clear when the monitor crashes while an alert is firing.
-fn false_all_clear(seed: u64) -> Sample {
+fn false_all_clear(seed: u64) -> TrialSample {
     let from_us = random_fault_time_us(seed) + 10 * SECOND_US;
     let actions = vec![at(WARM_UP_US, crash(TARGET)), at(from_us, crash(MONITOR))];
     let is_resolved = |step: &Step| pages(step).any(Vec::is_empty);
@@ -312,7 +316,7 @@ mod tests {
         samples[samples.len() / 2] / SECOND_US as f64
     }
 
-    fn median_of(series: &Series) -> f64 {
+    fn median_of(series: &TrialSeries) -> f64 {
         median((0..9).filter_map(|seed| (series.trial)(seed).lower_bound()).collect())
     }
 
@@ -332,8 +336,8 @@ mod tests {
     #[test]
     fn only_long_outages_are_reported() {
         for is_paused in [true, false] {
-            assert_eq!(is_reported(1, is_paused, 3 * SECOND_US), Sample::Value(0.0));
-            assert_eq!(is_reported(1, is_paused, 30 * SECOND_US), Sample::Value(1.0));
+            assert_eq!(is_reported(1, is_paused, 3 * SECOND_US), TrialSample::Value(0.0));
+            assert_eq!(is_reported(1, is_paused, 30 * SECOND_US), TrialSample::Value(1.0));
         }
     }
 
@@ -354,10 +358,10 @@ mod tests {
     fn pages_follow_group_timer() {
         let series = page_delay_series();
         assert_eq!([0, 1].map(|index| (median_of(&series[index])).round()), [30.0, 330.0]);
-        assert_eq!(all_clear(1, Some(60 * SECOND_US)), Sample::Value(0.0));
+        assert_eq!(all_clear(1, Some(60 * SECOND_US)), TrialSample::Value(0.0));
         assert_eq!(
             all_clear(1, None),
-            Sample::Value(1.0),
+            TrialSample::Value(1.0),
             "a recovery that lasts until the next flush should be paged"
         );
         assert!((239.0..243.0).contains(&median_of(&series[3])));

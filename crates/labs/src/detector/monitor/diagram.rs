@@ -8,8 +8,8 @@ use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, Monitori
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status;
 
-use super::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
-use super::table::{ScrapeHistory, Table};
+use super::node_appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
+use super::table::{ScrapeHistory, StatusTable};
 use super::{Node, World, strings};
 
 /// The calls between services, from caller to callee.
@@ -103,7 +103,7 @@ fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram
             strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
     }
     let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
-    Table { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
+    StatusTable { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
 }
 
 fn draw_notifier(diagram: &mut Diagram<'_>, rect: Rect) {

@@ -1,7 +1,7 @@
 //! The pull-based monitoring variants, which run [`faultscope_protocol::detector::monitor`].
 
-mod appearance;
 mod diagram;
+mod node_appearance;
 mod properties;
 pub(super) mod strings;
 mod table;
@@ -32,7 +32,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value, json};
 
-use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID};
+use self::node_appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID};
 use self::strings::{argument, command, command_name, setting, variant};
 use self::table::ScrapeHistory;
 use super::controls::heal;
@@ -174,11 +174,11 @@ impl LabModel for MonitorModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        appearance::name(node.id).get(lang).to_owned()
+        node_appearance::name(node.id).get(lang).to_owned()
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(node, lang)
+        node_appearance::appearance(node, lang)
     }
 
     fn draw(&self, world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram<'_>) {

@@ -13,8 +13,8 @@ use faultscope_protocol::detector::monitor::{
 use faultscope_scene::{ColorToken, Rect, Style};
 use faultscope_sim::History;
 
-use super::super::history::push_bounded;
-use super::appearance::{MONITOR_ID, name};
+use super::super::diagram_history::push_bounded;
+use super::node_appearance::{MONITOR_ID, name};
 use super::{Node, Step, World, strings};
 
 /// The number of scrape rounds shown.
@@ -47,7 +47,7 @@ impl History<MonitoringNode> for ScrapeHistory {
 }
 
 /// The data that the table shows.
-pub(super) struct Table<'a> {
+pub(super) struct StatusTable<'a> {
     pub(super) monitor: &'a Monitor,
     pub(super) params: &'a Params,
     pub(super) history: &'a ScrapeHistory,
@@ -65,7 +65,7 @@ fn columns(mut row: Rect) -> [Rect; 3] {
     [scrapes, row.inset(8.0, 0.0), alerts]
 }
 
-impl Table<'_> {
+impl StatusTable<'_> {
     pub(super) fn draw(&self, widgets: &mut Widgets<'_>, mut rect: Rect) {
         let method =
             if self.params.is_enabled(Rule::TraceCalls) { self.params.locate } else { Localization::None };

@@ -6,7 +6,7 @@ use faultscope_protocol::election::Variant as Algorithm;
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::marks;
-use crate::election::history::History;
+use crate::election::diagram_history::History;
 use crate::election::state::{leader_view, participants};
 use crate::election::{Node, World, strings};
 

@@ -5,7 +5,7 @@ use faultscope_protocol::election::{Election, Message};
 use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::marks;
-use crate::election::history::{History, Trail};
+use crate::election::diagram_history::{History, IdProgress};
 use crate::election::state::participants;
 use crate::election::{Node, World, strings};
 
@@ -101,7 +101,7 @@ fn draw_trails(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, c
 }
 
 /// Returns the fractional number of links that an id in flight has crossed, or 0 if it is not in flight.
-fn hops_in_flight(world: World<'_>, history: &History, trail: &Trail, now_us: u64) -> f64 {
+fn hops_in_flight(world: World<'_>, history: &History, trail: &IdProgress, now_us: u64) -> f64 {
     let carries_id = |body: &Message| *body == Message::Election { epoch: history.epoch, id: trail.id };
     let message = world.messages_in_flight().find(|message| carries_id(message.body) && !message.held);
     message.filter(|message| !world.is_partitioned(message.from, message.to)).map_or(0.0, |message| {

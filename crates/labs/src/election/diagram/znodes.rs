@@ -11,7 +11,7 @@ use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use serde_json::json;
 
 use super::marks;
-use crate::election::history::History;
+use crate::election::diagram_history::History;
 use crate::election::state::{leader_view, participants};
 use crate::election::{Node, World, strings};
 use crate::lock::ensemble::{self, Ensemble};

@@ -1,9 +1,9 @@
 //! An experiment that measures ZooKeeper's failover time when its leader is killed or hangs.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -42,14 +42,14 @@ const CLOSED_CONNECTION_SETTINGS: [(&str, &str); 2] = [
 const FAULT_AT_US: u64 = 2_000_000;
 const TRIAL_TIMEOUT_US: u64 = 60_000_000;
 
-fn all_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, is_killed, median_s: f64, max_s: f64| {
         let seconds = |statistic, seconds: f64| {
             ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ZOOKEEPER)
         };
-        Series {
+        TrialSeries {
             name: name.to_owned(),
-            measure: Measure::Time,
+            measure: SampleUnit::Time,
             statistics: vec![seconds(Statistic::MEDIAN, median_s), seconds(Statistic::Max, max_s)],
             trial: Box::new(move |seed| measure_takeover(seed, is_killed)),
         }
@@ -57,7 +57,7 @@ fn all_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
     Ok(vec![series("ZooKeeper, killed", true, 0.7, 1.0), series("ZooKeeper, hangs", false, 10.2, 12.2)])
 }
 
-fn measure_takeover(seed: u64, is_killed: bool) -> Sample {
+fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     // n1 and n2 are candidates, so n3 is the first coordination server.
     let leader = NodeId::server(3);
     // The reference was measured over loopback, and ZooKeeper does not persist votes.
@@ -82,10 +82,10 @@ fn measure_takeover(seed: u64, is_killed: bool) -> Sample {
             }
         });
         if played == 0 {
-            return Sample::Censored(TRIAL_TIMEOUT_US as f64);
+            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
         }
     }
-    elected_at_us.map_or(Sample::Discarded, |at_us| Sample::Value((at_us - fault_us) as f64))
+    elected_at_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - fault_us) as f64))
 }
 
 #[cfg(test)]

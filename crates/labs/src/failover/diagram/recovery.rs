@@ -6,18 +6,18 @@ use faultscope_protocol::failover::{Outage, Rule, Site};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use faultscope_sim::Status;
 
-use crate::failover::history::History;
+use crate::failover::diagram_history::History;
 use crate::failover::{Node, World, state, strings};
 
 /// The completed and current phases of an outage.
-pub(super) struct Recovery {
+pub(super) struct RecoveryPhases {
     /// The duration of each phase so far, in microseconds.
     pub(super) phases_us: Vec<u64>,
     pub(super) is_complete: bool,
 }
 
 /// Returns the outage in progress or, if there is none, the last one.
-pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<Recovery> {
+pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> {
     let waits_for_standby = world.params()?.is_enabled(Rule::BothSites);
     let active = state::active_site(world)
         .filter(|(id, _)| world.node(*id).is_some_and(|node| node.status == Status::Up));
@@ -41,7 +41,7 @@ pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<Recovery> {
         let elapsed_us = local_us.saturating_sub(outage.heard_us);
         phases_us.push(elapsed_us.saturating_sub(phases_us.iter().sum()));
     }
-    Some(Recovery { phases_us, is_complete })
+    Some(RecoveryPhases { phases_us, is_complete })
 }
 
 /// Returns a site's record of an outage. One that the site has not detected yet starts at its last contact.
@@ -91,7 +91,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     }
     widgets.text(right.take_top(13.0), strings::DOWNTIME.get(lang), heading, ColorToken::InkSoft);
     let mut row = right.take_top(figure_height);
-    let Some(Recovery { phases_us, is_complete }) = recovery else {
+    let Some(RecoveryPhases { phases_us, is_complete }) = recovery else {
         widgets.text(row, strings::NO_OUTAGE.get(lang), font::BODY, ColorToken::Quiet);
         return;
     };

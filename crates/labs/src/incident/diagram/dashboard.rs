@@ -8,12 +8,12 @@ use faultscope_framework::lab::diagram::{Chart, Diagram, Series, TimeAxis, Tint,
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{
-    BALANCER_ID, Console, ConsoleEvent, OperatorAction, Params, Report, Service, hosts,
+    BALANCER_ID, Console, ConsoleEvent, HealthReport, OperatorAction, Params, Service, hosts,
 };
 use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::super::console::{self, FAILURE_WINDOW_US};
-use super::super::history::{IncidentHistory, MAX_SAMPLES};
+use super::super::diagram_history::{IncidentHistory, MAX_SAMPLES};
 use super::super::{World, strings};
 use super::TRAFFIC;
 
@@ -95,7 +95,7 @@ fn draw_service_map(
     widgets: &mut Widgets<'_>,
     mut rect: Rect,
     console: &Console,
-    report: &Report,
+    report: &HealthReport,
     failed_calls: &[(NodeId, NodeId)],
     lang: Lang,
 ) {

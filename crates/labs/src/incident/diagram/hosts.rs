@@ -6,8 +6,8 @@ use faultscope_protocol::incident::{MACHINE_COUNT, Params, hosts, machine_of};
 use faultscope_scene::{Icon, Rect};
 use faultscope_sim::Status;
 
-use super::super::appearance::appearance;
-use super::super::history::IncidentHistory;
+use super::super::diagram_history::IncidentHistory;
+use super::super::node_appearance::appearance;
 use super::super::{Node, World, state, strings};
 use super::{TRAFFIC, linger_us};
 

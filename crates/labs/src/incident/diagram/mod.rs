@@ -13,7 +13,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::incident::{BALANCER_ID, CONSOLE, Message, Params};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
-use super::history::IncidentHistory;
+use super::diagram_history::IncidentHistory;
 use super::{World, strings};
 
 /// The colour of requests.

@@ -7,7 +7,7 @@ use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{Incident, MONITOR_ID, Params, Service};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 
-use super::super::history::{BUCKET_US, IncidentHistory};
+use super::super::diagram_history::{BUCKET_US, IncidentHistory};
 use super::super::{World, state, strings};
 use super::TRAFFIC;
 

@@ -5,7 +5,7 @@ use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::incident::{IncidentNode, Phase, Service};
+use faultscope_protocol::incident::{IncidentNode, ReplicaPhase, Service};
 use faultscope_scene::{Scene, Shape, out_of_view};
 
 fn play(spec: &str, until_us: u64) -> Session {
@@ -40,7 +40,7 @@ fn counts_match_the_nodes() {
         let ready = |service| {
             let is_ready = |machine: &&IncidentNode| {
                 matches!(machine, IncidentNode::Host(host) if !host.hangs && host.replica
-                    .is_some_and(|replica| replica.phase == Phase::Ready && replica.job.service == service))
+                    .is_some_and(|replica| replica.phase == ReplicaPhase::Ready && replica.job.service == service))
             };
             format!("{} of 2", machines().filter(is_ready).count())
         };

@@ -9,8 +9,8 @@ use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Varian
 use faultscope_scene::{ColorToken, Point, Rect, Style};
 use serde_json::json;
 
-use crate::lock::appearance::client_tint;
 use crate::lock::ensemble::Ensemble;
+use crate::lock::node_appearance::client_tint;
 use crate::lock::{Node, World, state, strings};
 
 pub(super) fn draw(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {

@@ -4,8 +4,8 @@ use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, TimeAxis, Tin
 use faultscope_protocol::lock::Params;
 use faultscope_scene::{ColorToken, Rect, Style};
 
-use crate::lock::appearance::client_tint;
-use crate::lock::history::{History, Span, SpanKind};
+use crate::lock::diagram_history::{History, SpanKind, TimelineInterval};
+use crate::lock::node_appearance::client_tint;
 use crate::lock::{World, strings};
 
 /// The shortest time that the axis covers, in microseconds.
@@ -33,7 +33,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let label_width = if is_wide { 86.0 } else { 74.0 };
     let mut labels = rect.take_left(label_width);
     header.take_left(label_width);
-    let extent = |row: Rect, span: &Span| axis.span(row, span.from_us, span.until_us.min(now_us));
+    let extent = |row: Rect, span: &TimelineInterval| axis.span(row, span.from_us, span.until_us.min(now_us));
 
     if let Some((from_us, until_us)) = latest_overlap(history, now_us) {
         let band = axis.span(rect.union(header), from_us, until_us);
@@ -100,7 +100,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
 }
 
 /// Returns the part of two spans, up to `now_us`, that they have in common.
-fn overlap(one: &Span, other: &Span, now_us: u64) -> Option<(u64, u64)> {
+fn overlap(one: &TimelineInterval, other: &TimelineInterval, now_us: u64) -> Option<(u64, u64)> {
     let (from_us, until_us) = (one.from_us.max(other.from_us), one.until_us.min(other.until_us));
     (from_us < until_us).then_some((from_us, until_us.min(now_us)))
 }

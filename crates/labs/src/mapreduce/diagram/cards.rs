@@ -5,12 +5,12 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, font};
-use faultscope_protocol::mapreduce::{BlockId, Output, Task, part_name};
+use faultscope_protocol::mapreduce::{BlockId, OutputDestination, Task, part_name};
 use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Point, Rect, Style, TextStyle};
 
 use crate::mapreduce::properties::sequential_counts;
 use crate::mapreduce::state::{as_worker, parse_counts};
-use crate::mapreduce::tasks::{Job, Progress, TaskView};
+use crate::mapreduce::tasks::{Job, TaskProgress, TaskView};
 use crate::mapreduce::{Node, strings};
 
 const LINE_HEIGHT: f64 = 16.0;
@@ -96,24 +96,24 @@ fn draw_task(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, view: &TaskVi
     let on_workers = strings::ON_WORKERS.fill(lang, &[("workers", &workers)]);
     let lost_with = strings::LOST_WITH.fill(lang, &[("worker", &workers)]);
     let (status, tint): (&[&str], Tint) = match view.progress {
-        Progress::NotStarted | Progress::Lost if has_no_input => {
+        TaskProgress::NotStarted | TaskProgress::Lost if has_no_input => {
             (&[strings::NO_INPUT.get(lang)], Tint::Danger)
         }
-        Progress::NotStarted | Progress::Running | Progress::Done => (&[], Tint::Neutral),
-        Progress::RunningWithBackup => (&[strings::WITH_BACKUP.get(lang)], Tint::Warn),
-        Progress::Rerunning => (&[strings::RERUN.get(lang)], Tint::Warn),
-        Progress::Lost => (&[&lost_with, strings::LOST.get(lang)], Tint::Danger),
+        TaskProgress::NotStarted | TaskProgress::Running | TaskProgress::Done => (&[], Tint::Neutral),
+        TaskProgress::RunningWithBackup => (&[strings::WITH_BACKUP.get(lang)], Tint::Warn),
+        TaskProgress::Rerunning => (&[strings::RERUN.get(lang)], Tint::Warn),
+        TaskProgress::Lost => (&[&lost_with, strings::LOST.get(lang)], Tint::Danger),
     };
     let sheet = Style::fill(ColorToken::Sheet);
     let style = match (view.progress, tint) {
         (_, Tint::Danger) => sheet.with_stroke(ColorToken::Danger, 1.5).dashed(5.0, 3.0),
-        (Progress::NotStarted, _) => sheet.with_stroke(ColorToken::Rule, 1.0).dashed(2.0, 3.0),
-        (Progress::Done, _) => Style::fill(ColorToken::Sunk).faded(0.7),
+        (TaskProgress::NotStarted, _) => sheet.with_stroke(ColorToken::Rule, 1.0).dashed(2.0, 3.0),
+        (TaskProgress::Done, _) => Style::fill(ColorToken::Sunk).faded(0.7),
         (_, Tint::Warn) => sheet.with_stroke(ColorToken::Warn, 1.5),
         _ => sheet.with_stroke(ColorToken::Accent, 1.5),
     };
     let mut inside = draw_card(diagram, rect, style, view.workers.first().copied());
-    let has_detail = !matches!(view.progress, Progress::NotStarted | Progress::Lost);
+    let has_detail = !matches!(view.progress, TaskProgress::NotStarted | TaskProgress::Lost);
     let is_roomy = inside.width >= 170.0 || status.is_empty() && inside.width >= 150.0;
     let detail = if !has_detail {
         ""
@@ -122,12 +122,13 @@ fn draw_task(job: &Job<'_>, diagram: &mut Diagram<'_>, rect: Rect, view: &TaskVi
     } else {
         &workers
     };
-    if view.progress == Progress::Done && inside.height >= 14.0 {
+    if view.progress == TaskProgress::Done && inside.height >= 14.0 {
         let tick = Rect::new(inside.right() - 15.0, inside.y, 15.0, 15.0);
         diagram.widgets(None).icon(tick, Icon::Tick, ColorToken::Ok);
     }
     let running = [strings::RUNNING.get(lang)];
-    let status = if view.progress == Progress::Running && inside.width >= 180.0 { &running } else { status };
+    let status =
+        if view.progress == TaskProgress::Running && inside.width >= 180.0 { &running } else { status };
     draw_title(diagram, &mut inside, &title, detail, (status, tint.text()));
     inside
 }
@@ -194,14 +195,14 @@ pub(super) fn draw_map(
     shows_input: bool,
 ) {
     let mut inside = draw_task(job, diagram, rect, map);
-    if inside.height < 14.0 && rect.width >= 210.0 && map.progress == Progress::Done {
+    if inside.height < 14.0 && rect.width >= 210.0 && map.progress == TaskProgress::Done {
         // A low card has space for its words only between the title and the tick.
         inside = rect.centered(rect.width - 52.0, 16.0);
         inside.take_left(72.0);
     }
     let state = match map.progress {
-        Progress::Done => ChipState::Stored,
-        Progress::Lost => ChipState::Lost,
+        TaskProgress::Done => ChipState::Stored,
+        TaskProgress::Lost => ChipState::Lost,
         _ => ChipState::Pending,
     };
     let chip =
@@ -255,7 +256,7 @@ pub(super) fn draw_reduce(
     // Sorting brings equal words together, as the task itself does.
     let mut words: Vec<&str> = match reduce.fetched {
         Some(fetched) => fetched.values().flat_map(|words| words.iter()).map(|word| &**word).collect(),
-        None if reduce.progress == Progress::Done => {
+        None if reduce.progress == TaskProgress::Done => {
             let counts = parse_counts(reduce.output.iter());
             counts
                 .into_iter()
@@ -270,12 +271,12 @@ pub(super) fn draw_reduce(
 
 /// Returns a partition's counts: pending until they are published, and red if lost or wrong.
 fn output_chips(job: &Job<'_>, part: u16, reduce: &TaskView<'_>) -> Vec<Chip> {
-    let in_memory = job.params.output == Output::Memory;
+    let in_memory = job.params.output == OutputDestination::Memory;
     let file = job.final_file(part).filter(|_| !in_memory);
     let (lines, state) = match (&file, reduce.progress) {
         (Some((lines, _)), _) => (&lines[..], ChipState::Stored),
-        (None, Progress::Done) if in_memory => (reduce.output, ChipState::Stored),
-        (None, Progress::Lost) => (reduce.output, ChipState::Lost),
+        (None, TaskProgress::Done) if in_memory => (reduce.output, ChipState::Stored),
+        (None, TaskProgress::Lost) => (reduce.output, ChipState::Lost),
         _ => (reduce.output, ChipState::Pending),
     };
     let (expected, found) = (sequential_counts(job.params), parse_counts(lines.iter()));
@@ -298,12 +299,13 @@ pub(super) fn draw_output(
     rect: Rect,
     (part, reduce): (u16, &TaskView<'_>),
 ) {
-    let (lang, in_memory) = (diagram.lang(), job.params.output == Output::Memory);
+    let (lang, in_memory) = (diagram.lang(), job.params.output == OutputDestination::Memory);
     let chips = output_chips(job, part, reduce);
     let has = |state| chips.iter().any(|chip| chip.state == state);
-    let is_lost = reduce.progress == Progress::Lost && chips.iter().all(|chip| chip.state == ChipState::Lost);
+    let is_lost =
+        reduce.progress == TaskProgress::Lost && chips.iter().all(|chip| chip.state == ChipState::Lost);
     let (status, tint) = match reduce.progress {
-        progress if chips.is_empty() && progress != Progress::Done => {
+        progress if chips.is_empty() && progress != TaskProgress::Done => {
             (strings::NOT_YET.get(lang), Tint::Neutral)
         }
         _ if is_lost => (strings::LOST.get(lang), Tint::Danger),
@@ -318,8 +320,11 @@ pub(super) fn draw_output(
     let mut inside = draw_card(diagram, rect, style, None);
     let title = if in_memory { strings::PARTITION } else { strings::FILE };
     let title = title.fill(lang, &[("name", &part_name(part).to_string())]);
-    let holder =
-        if in_memory && reduce.progress == Progress::Done { list(&reduce.workers) } else { String::new() };
+    let holder = if in_memory && reduce.progress == TaskProgress::Done {
+        list(&reduce.workers)
+    } else {
+        String::new()
+    };
     draw_title(diagram, &mut inside, &title, &holder, (&[status], tint.text()));
     draw_words(diagram, inside, &chips);
 }

@@ -4,7 +4,7 @@ use faultscope_framework::lab::diagram::{Chip, Diagram, Tint};
 use faultscope_protocol::mapreduce::Message;
 use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 
-use crate::mapreduce::tasks::{Job, Progress};
+use crate::mapreduce::tasks::{Job, TaskProgress};
 
 /// Returns the control points of the band from map task `split` to reduce task `part`.
 fn band(maps: &[Rect], reduces: &[Rect], split: usize, part: usize) -> Option<[Point; 4]> {
@@ -34,10 +34,10 @@ pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, maps: &[Rect], redu
             let color = Tint::owner(part.into()).stroke();
             let solid = Style::stroke(color, (words as f64 * width_per_word).max(1.0) as f32);
             let style = match map.progress {
-                Progress::Done | Progress::Lost if words == 0 => continue,
+                TaskProgress::Done | TaskProgress::Lost if words == 0 => continue,
                 _ if reduce.has_fetched(split) => solid.faded(0.55),
-                Progress::Done => solid.faded(0.2),
-                Progress::Lost => Style::stroke(ColorToken::Danger, 1.0).dashed(3.0, 3.0),
+                TaskProgress::Done => solid.faded(0.2),
+                TaskProgress::Lost => Style::stroke(ColorToken::Danger, 1.0).dashed(3.0, 3.0),
                 _ => Style::stroke(color, 1.0).dashed(2.0, 4.0).faded(0.6),
             };
             let path = vec![Segment::Move(start), Segment::Cubic(first, second, end)];

@@ -5,14 +5,14 @@ use faultscope_protocol::paxos::multi::{Entry, Message, Vote};
 use faultscope_sim::StepKind;
 
 use super::{Step, World};
-use crate::paxos::votes::{self, Votes};
+use crate::paxos::vote_tracker::{self, VoteTracker};
 
 /// The votes and chosen entries of a run, by slot.
 #[derive(Clone, Default, Hash)]
-pub(super) struct AcceptanceTracker(Votes<Vote, Entry>);
+pub(super) struct AcceptanceTracker(VoteTracker<Vote, Entry>);
 
 /// An entry chosen in the current step.
-pub(super) type Choice = votes::Choice<Vote, Entry>;
+pub(super) type Choice = vote_tracker::ChosenVote<Vote, Entry>;
 
 impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the entry that they chose, if any.

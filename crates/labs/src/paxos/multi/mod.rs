@@ -3,7 +3,7 @@
 //! It runs [`faultscope_protocol::paxos::multi`]. Log slots correspond to instances in the rest of the lab.
 
 mod acceptance_tracker;
-mod appearance;
+mod node_appearance;
 mod properties;
 mod state;
 mod strings;
@@ -29,8 +29,8 @@ use faultscope_sim::{ParseCommandError, Property, TypedFactory, TypedNode, Typed
 
 use self::strings::{argument, command, command_name, setting, variant};
 use self::view::MultiPaxosHistory;
-use super::appearance::role_name;
 use super::controls::{crash_acceptor, running};
+use super::node_appearance::role_name;
 use super::state::MAX_PROPOSERS;
 use super::strings::setting as shared;
 use super::variants::{ASSUMPTIONS, PHASE_TIMEOUT, backoff_strategy, stall_reason};
@@ -159,7 +159,7 @@ impl LabModel for MultiPaxosModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        appearance::appearance(world, node, lang)
+        node_appearance::appearance(world, node, lang)
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
@@ -197,7 +197,7 @@ impl LabModel for MultiPaxosModel {
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
-        appearance::timeline_epoch(world)
+        node_appearance::timeline_epoch(world)
     }
 
     fn epoch_label(&self, epoch: u64) -> String {

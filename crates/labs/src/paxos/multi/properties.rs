@@ -35,7 +35,7 @@ pub(super) fn all() -> Vec<Property> {
         Property::new(
             "promise-kept",
             PropertyKind::Always,
-            TypedMonitor::boxed(Promises::default(), promise_kept),
+            TypedMonitor::boxed(HighestPromises::default(), promise_kept),
         ),
         linearizability::property(HISTORY_ADAPTER),
         Property::new("two-leaders", PropertyKind::Sometimes, TypedMonitor::boxed((), two_leaders)),
@@ -128,12 +128,12 @@ fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: St
 
 /// The highest promise that each acceptor has sent.
 #[derive(Clone, Default, Hash)]
-struct Promises {
+struct HighestPromises {
     promised: PersistentMap<NodeId, Ballot>,
 }
 
 /// Checks that no acceptor accepts a ballot below its promise.
-fn promise_kept(state: &mut Promises, _: World<'_>, step: Step<'_>) -> Observation {
+fn promise_kept(state: &mut HighestPromises, _: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
     let mut signal = Observation::NotApplicable;
     for note in step.notes().copied() {

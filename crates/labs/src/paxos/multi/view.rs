@@ -11,11 +11,13 @@ use faultscope_sim::History;
 use super::state::durable_acceptor_state;
 use super::strings::{self, format_entry};
 use super::{Node, Step, World};
-use crate::paxos::diagram::{self, Progress, Storage, Value, View, ballot_chip, ballot_tint};
+use crate::paxos::diagram::{
+    self, BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint,
+};
 
 /// The responses to each proposer's ballot and to its newest slot, which it discards once they reach a majority.
 #[derive(Clone, Default)]
-pub(in crate::paxos) struct MultiPaxosHistory(VecMap<NodeId, Progress>);
+pub(in crate::paxos) struct MultiPaxosHistory(VecMap<NodeId, BallotResponses>);
 
 impl History<MultiPaxosNode> for MultiPaxosHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
@@ -28,7 +30,7 @@ impl History<MultiPaxosNode> for MultiPaxosHistory {
             }
         };
         if self.0.get(&node.id).is_none_or(|progress| progress.ballot != proposer.ballot) {
-            self.0.insert(node.id, Progress::new(0, proposer.ballot));
+            self.0.insert(node.id, BallotResponses::new(0, proposer.ballot));
         }
         let Some(progress) = self.0.get_mut(&node.id) else { return };
         if let Some(&slot) = proposer.proposals.keys().next_back().filter(|&&slot| slot > progress.instance) {
@@ -93,7 +95,7 @@ impl LogView<'_> {
     }
 }
 
-impl View for LogView<'_> {
+impl DiagramSource for LogView<'_> {
     fn headline(&self) -> (String, String, Tint) {
         let caption = strings::ONE_INSTANCE_PER_SLOT.get(self.lang).to_owned();
         if let Some(slot) = self.violated_slot {
@@ -108,13 +110,13 @@ impl View for LogView<'_> {
         (strings::SLOTS_DECIDED.fill(self.lang, &[("count", &count.to_string())]), caption, tint)
     }
 
-    fn proposal(&self, id: NodeId) -> (Option<&Progress>, Option<Value>) {
+    fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>) {
         let progress = self.history.0.get(&id);
-        let value = progress.and_then(|&Progress { instance: slot, ballot, .. }| {
+        let value = progress.and_then(|&BallotResponses { instance: slot, ballot, .. }| {
             let MultiPaxosNode::Proposer(proposer) = self.world.node(id)?.machine()? else { return None };
             let entry = *proposer.proposals.get(&slot).or_else(|| proposer.replica.log.get(&slot))?;
             let caption = strings::SLOT.fill(self.lang, &[("slot", &slot.to_string())]);
-            Some(Value { chip: self.chip(slot, Vote { ballot, entry }), caption })
+            Some(CaptionedValue { chip: self.chip(slot, Vote { ballot, entry }), caption })
         });
         (progress, value)
     }
@@ -123,7 +125,7 @@ impl View for LogView<'_> {
         durable_acceptor_state(self.world.node(id)?)?.0
     }
 
-    fn storage(&self, id: NodeId) -> Storage<'_> {
+    fn storage(&self, id: NodeId) -> StoredValues<'_> {
         let logs = self.world.servers().filter_map(durable_acceptor_state);
         let last_slot = logs.filter_map(|(_, accepted)| Some(*accepted.iter().next_back()?.0)).max();
         let entry = move |slot: u64| {
@@ -132,7 +134,7 @@ impl View for LogView<'_> {
             let learned = || Some(Chip::new(format_entry(chosen_log(node)?.get(&slot)?), Tint::Ok));
             accepted.map(|&vote| self.chip(slot, vote)).or_else(learned)
         };
-        Storage::Log(last_slot.unwrap_or(0), Box::new(entry))
+        StoredValues::Log(last_slot.unwrap_or(0), Box::new(entry))
     }
 }
 

@@ -10,7 +10,7 @@ use faultscope_protocol::queue::{Log, Params, Record, RecordKind, Replica, Topic
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::record_chip;
-use crate::queue::history::QueueHistory;
+use crate::queue::diagram_history::QueueHistory;
 use crate::queue::strings::setting;
 use crate::queue::{World, state, strings};
 
@@ -33,7 +33,7 @@ const VIOLATIONS: [(&str, &str, LocalizedText); 7] = [
 ];
 
 /// The record that violates an invariant, by offset or by label.
-struct Violation {
+struct ViolatingRecord {
     record: String,
     description: String,
 }
@@ -44,7 +44,7 @@ struct PartitionView<'a> {
     leader: Option<&'a Replica>,
     /// The end of the longest replica.
     end: u64,
-    violation: Option<Violation>,
+    violation: Option<ViolatingRecord>,
 }
 
 pub(super) fn draw(
@@ -115,17 +115,17 @@ fn find_violation(
     diagram: &Diagram<'_>,
     history: &QueueHistory,
     partition: TopicPartition,
-) -> Option<Violation> {
+) -> Option<ViolatingRecord> {
     let describe = |text: LocalizedText, record: &str| text.fill(diagram.lang(), &[("record", record)]);
     if let Some(lost) = history.lost.iter().rfind(|lost| lost.partition == partition) {
         let description = describe(strings::ACKNOWLEDGED_LOST, &strings::record_label(&lost.record));
-        return Some(Violation { record: String::new(), description });
+        return Some(ViolatingRecord { record: String::new(), description });
     }
     VIOLATIONS.into_iter().find_map(|(property, key, text)| {
         let (_, evidence) = diagram.violation(property)?;
         let value = |key: &str| evidence.iter().find(|(known, _)| *known == key).map(|(_, value)| value);
         let record = value(key).filter(|_| value("partition") == Some(&partition.to_string()))?;
-        Some(Violation { record: record.clone(), description: describe(text, record) })
+        Some(ViolatingRecord { record: record.clone(), description: describe(text, record) })
     })
 }
 

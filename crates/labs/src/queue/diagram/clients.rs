@@ -6,7 +6,7 @@ use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
 use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::{partition_tint, record_chip};
-use crate::queue::history::{ProcessedRecord, QueueHistory};
+use crate::queue::diagram_history::{ProcessedRecord, QueueHistory};
 use crate::queue::{Node, World, state, strings};
 
 /// The height of a row of chips with its caption, in pixels.

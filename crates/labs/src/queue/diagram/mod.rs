@@ -15,14 +15,14 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::queue::{Message, Params, ProduceResult, Record, TopicPartition};
 use faultscope_scene::{ColorToken, Icon, Rect};
 
-use super::history::QueueHistory;
+use super::diagram_history::QueueHistory;
 use super::{World, state, strings};
 
 /// The width from which clients are drawn beside the brokers, in pixels.
 pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
 
 /// The places of the nodes, with clients and brokers in id order.
-struct Regions {
+struct NodeRegions {
     controller: Rect,
     producers: Vec<Rect>,
     brokers: Vec<Rect>,
@@ -48,7 +48,12 @@ pub(super) fn draw(world: World<'_>, history: &QueueHistory, diagram: &mut Diagr
     }
 }
 
-fn wide_regions(diagram: &mut Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> Regions {
+fn wide_regions(
+    diagram: &mut Diagram<'_>,
+    params: &Params,
+    producers: usize,
+    consumers: usize,
+) -> NodeRegions {
     let mut area = diagram.area();
     let (side, gap) = ((0.17 * area.width).clamp(109.0, 150.0), (0.2 * area.width - 90.0).clamp(16.0, 100.0));
     let mut left = area.take_left(side);
@@ -70,7 +75,7 @@ fn wide_regions(diagram: &mut Diagram<'_>, params: &Params, producers: usize, co
     left.take_bottom(14.0);
     let count = usize::from(params.brokers);
     let spacing = (area.height / count as f64 - 100.0).clamp(8.0, 44.0);
-    Regions {
+    NodeRegions {
         controller,
         producers: layout::lanes(left, producers, 136.0, 12.0),
         brokers: layout::lanes(area, count, 80.0 + 40.0 * f64::from(params.partitions), spacing),
@@ -78,14 +83,14 @@ fn wide_regions(diagram: &mut Diagram<'_>, params: &Params, producers: usize, co
     }
 }
 
-fn narrow_regions(diagram: &Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> Regions {
+fn narrow_regions(diagram: &Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> NodeRegions {
     let mut area = diagram.area();
     let (height, gap) = if diagram.is_short() { (26.0, 8.0) } else { (69.0, 18.0) };
     let top = area.take_top(height);
     area.take_top(gap);
     let bottom = area.take_bottom(if consumers > 0 { height.min(58.0) } else { 0.0 });
     area.take_bottom(if consumers > 0 { gap } else { 0.0 });
-    Regions {
+    NodeRegions {
         controller: top.column(producers, producers + 1, 12.0),
         producers: (0..producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
         brokers: layout::lanes(area.inset(12.0, 0.0), usize::from(params.brokers), 150.0, gap / 2.0 + 2.0),
@@ -111,7 +116,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
         return;
     }
     if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
-        let transaction = super::appearance::describe_transaction(controller, lang);
+        let transaction = super::node_appearance::describe_transaction(controller, lang);
         widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
     }
     if inside.height >= 14.0 + 15.0 * count as f64 {

@@ -11,7 +11,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::queue::jobs::{Message, Stable, WorkQueueNode};
 use faultscope_scene::{ColorToken, Icon, Rect};
 
-use super::history::WorkQueueHistory;
+use super::diagram_history::WorkQueueHistory;
 use super::{Node, World, queued_messages, strings};
 use crate::queue::diagram::MIN_FLOW_WIDTH;
 

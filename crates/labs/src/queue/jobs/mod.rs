@@ -1,7 +1,7 @@
 //! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::jobs`].
 
 mod diagram;
-mod history;
+mod diagram_history;
 mod properties;
 pub(super) mod strings;
 
@@ -28,7 +28,7 @@ use faultscope_sim::{
 };
 use serde_json::{Map, Value, json};
 
-use self::history::WorkQueueHistory;
+use self::diagram_history::WorkQueueHistory;
 use self::strings::{argument, command, setting, variant};
 use super::strings::{DISKS_KEEP, setting as shared};
 

@@ -23,7 +23,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             Property::new(
                 "work-done",
                 PropertyKind::Always,
-                TypedMonitor::boxed(Deliveries::default(), work_done),
+                TypedMonitor::boxed(OutstandingDeliveries::default(), work_done),
             ),
             Property::new(
                 "processed-twice",
@@ -82,13 +82,13 @@ fn confirmed_kept(monitor: &mut StoredMessages, world: World<'_>, step: Step<'_>
 
 /// Messages that the broker has removed but that are still in flight or held by a worker.
 #[derive(Clone, Default, Hash)]
-struct Deliveries {
+struct OutstandingDeliveries {
     pending: VecMap<RecordId, (NodeId, u32)>,
     done: PersistentSet<RecordId>,
 }
 
 /// Checks that no message is lost before it is processed.
-fn work_done(monitor: &mut Deliveries, world: World<'_>, step: Step<'_>) -> Observation {
+fn work_done(monitor: &mut OutstandingDeliveries, world: World<'_>, step: Step<'_>) -> Observation {
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
         match *note {

@@ -6,12 +6,12 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::quorum::{Command, Params, Phase, Records, Reply, Rule, dominates, items};
 use faultscope_scene::{Anchor, ColorToken, Rect};
 
-use crate::quorum::history::{QuorumHistory, Request};
+use crate::quorum::diagram_history::{LatestOperation, QuorumHistory};
 use crate::quorum::state::{epoch_label, format_items, format_value, newest_epoch, value_chip};
 use crate::quorum::{World, strings};
 
 /// An operation's result.
-struct Outcome {
+struct OperationResult {
     /// The value read, or empty for none.
     value: String,
     caption: String,
@@ -68,7 +68,13 @@ pub(super) fn draw(
 }
 
 /// Draws each response with its sender, followed by an empty slot for each one still needed.
-fn draw_responses(diagram: &mut Diagram<'_>, id: NodeId, request: &Request, params: &Params, mut rect: Rect) {
+fn draw_responses(
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    request: &LatestOperation,
+    params: &Params,
+    mut rect: Rect,
+) {
     let responses = &request.operation.responses;
     let count = responses.len().max(usize::from(params.read_quorum));
     rect = rect.centered(rect.width, 42.0).take_left(count as f64 * 76.0);
@@ -95,8 +101,8 @@ fn draw_responses(diagram: &mut Diagram<'_>, id: NodeId, request: &Request, para
     }
 }
 
-fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params) -> Outcome {
-    let plain = |caption: LocalizedText, tint| Outcome {
+fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &LatestOperation, params: &Params) -> OperationResult {
+    let plain = |caption: LocalizedText, tint| OperationResult {
         value: String::new(),
         caption: diagram.localize(caption).to_owned(),
         tint,
@@ -115,14 +121,14 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &Request, params: &Params
                 let text =
                     if latest == format_items(&[]) { strings::WAS_DELETED } else { strings::STALE_READ };
                 let caption = text.fill(diagram.lang(), &[("latest", &latest)]);
-                return Outcome { value, caption, tint: Tint::Danger };
+                return OperationResult { value, caption, tint: Tint::Danger };
             }
             let caption = match records.len() {
                 2.. => strings::SIBLINGS,
                 _ if params.is_enabled(Rule::NewestVersion) => strings::NEWEST_WINS,
                 _ => strings::FIRST_REPLICA,
             };
-            Outcome { value, ..plain(caption, Tint::Neutral) }
+            OperationResult { value, ..plain(caption, Tint::Neutral) }
         }
         Some(Reply::Written { key, items }) if is_lost(diagram, *key, items) => {
             plain(strings::ACKNOWLEDGED_BUT_LOST, Tint::Danger)
@@ -140,7 +146,12 @@ fn evidence<'a>(diagram: &Diagram<'a>, property: &str, name: &str) -> Option<&'a
 }
 
 /// Returns the value that a stale read should have returned.
-fn missed_value(diagram: &Diagram<'_>, id: NodeId, request: &Request, result: &Records) -> Option<String> {
+fn missed_value(
+    diagram: &Diagram<'_>,
+    id: NodeId,
+    request: &LatestOperation,
+    result: &Records,
+) -> Option<String> {
     let fresh = |name| evidence(diagram, "fresh", name);
     let latest = fresh("latest")?;
     if !dominates(result, &request.acknowledged) && items(result) != items(&request.acknowledged) {

@@ -4,14 +4,14 @@ use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, font};
 use faultscope_protocol::quorum::{MAX_KEYS, Message, Subtree};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
-use crate::quorum::history::Comparison;
+use crate::quorum::diagram_history::AntiEntropyRound;
 use crate::quorum::{World, strings};
 
 const LEVELS: usize = MAX_KEYS.ilog2() as usize + 1;
 
 pub(super) fn draw(
     world: World<'_>,
-    comparison: Option<&Comparison>,
+    comparison: Option<&AntiEntropyRound>,
     diagram: &mut Diagram<'_>,
     mut rect: Rect,
 ) {
@@ -45,7 +45,7 @@ pub(super) fn draw(
 }
 
 /// Returns a subtree's key range, marked as equal, different, repaired, in flight or not compared.
-fn subtree_chip(world: World<'_>, comparison: Option<&Comparison>, branch: Subtree) -> Chip {
+fn subtree_chip(world: World<'_>, comparison: Option<&AntiEntropyRound>, branch: Subtree) -> Chip {
     let plain = Chip::new(branch.to_string(), Tint::Neutral);
     let Some(round) = comparison else { return plain.with_state(ChipState::Absent) };
     let (first, last) = branch.key_range();

@@ -6,8 +6,8 @@ use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, StripWindow, 
 use faultscope_protocol::raft::{Entry, Log, Raft, Role};
 use faultscope_scene::{ColorToken, Rect};
 
-use crate::raft::appearance::format_op_short;
-use crate::raft::history::{Commit, RaftHistory};
+use crate::raft::diagram_history::{CommittedEntry, RaftHistory};
+use crate::raft::node_appearance::format_op_short;
 use crate::raft::{Node, World, strings};
 
 const MIN_CELL_WIDTH: f64 = 31.0;
@@ -15,7 +15,7 @@ const MIN_CELL_WIDTH: f64 = 31.0;
 const MEASURED_ENTRIES: u64 = 8;
 
 /// The properties that all logs in one frame share.
-pub(super) struct Logs<'a> {
+pub(super) struct LogLayout<'a> {
     world: World<'a>,
     history: &'a RaftHistory,
     /// The last index of the longest log.
@@ -37,7 +37,7 @@ pub(super) fn entry_chip(entry: &Entry) -> Chip {
     Chip::new(format_op_short(&entry.op), Tint::Epoch(entry.term))
 }
 
-impl<'a> Logs<'a> {
+impl<'a> LogLayout<'a> {
     pub(super) fn new(world: World<'a>, history: &'a RaftHistory, diagram: &Diagram<'_>) -> Self {
         let longest = world.servers().filter_map(log_of).max_by_key(|log| log.last_index());
         let last_index = longest.map_or(0, Log::last_index);
@@ -52,7 +52,7 @@ impl<'a> Logs<'a> {
 
     /// Returns the first committed entry that a server contradicts, by leading without it or by committing
     /// another entry in its place.
-    pub(super) fn lost_commit(&self, node: Node<'_>) -> Option<&'a Commit> {
+    pub(super) fn lost_commit(&self, node: Node<'_>) -> Option<&'a CommittedEntry> {
         let server = node.machine().and_then(Raft::as_server).filter(|_| self.is_violated)?;
         self.history.commits().find(|commit| {
             let is_later_leader = server.role == Role::Leader && server.current_term >= commit.leader_term;

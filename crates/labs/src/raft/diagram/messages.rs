@@ -7,7 +7,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::raft::{Message, Raft, Reply, Value};
 
 use super::log::entry_chip;
-use crate::raft::appearance::format_op_short;
+use crate::raft::node_appearance::format_op_short;
 use crate::raft::{Node, World, strings};
 
 pub(in crate::raft) fn message_style(

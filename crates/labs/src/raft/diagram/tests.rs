@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_protocol::raft::Role;
 
 use crate::raft::World;
-use crate::raft::appearance::format_op_short;
+use crate::raft::node_appearance::format_op_short;
 use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
 
 #[test]

@@ -3,9 +3,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -55,19 +55,19 @@ enum Fault {
     FollowerReturns,
 }
 
-fn all_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64| ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ETCD);
     let without_leader = || vec![seconds(Statistic::MEDIAN, 1.25), seconds(Statistic::Max, 4.4)];
-    let series = |name: &str, statistics, product, fault| Series {
+    let series = |name: &str, statistics, product, fault| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Time,
+        measure: SampleUnit::Time,
         statistics,
         trial: Box::new(move |seed| measure_outage(seed, product, fault).0),
     };
-    let terms = Series {
+    let terms = TrialSeries {
         name: "etcd, follower returns: terms".to_owned(),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: vec![
             ReportedStatistic::new(Statistic::MEDIAN),
             ReportedStatistic::with_reference(Statistic::Max, 25.0, strings::ETCD),
@@ -94,7 +94,7 @@ fn all_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Returns the duration of the client-visible outage and the number of terms that the cluster advanced.
-fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (Sample, Sample) {
+fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (TrialSample, TrialSample) {
     let node = |number| NodeId::server(number);
     let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
     // Inject the fault at a random point between two heartbeats.
@@ -124,15 +124,15 @@ fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (Sample, S
     let mut run = trial_run(variant, &overrides, seed, actions);
     run.play_until(from_us, u64::MAX);
     let outage = first_outage(&mut run, from_us);
-    let terms = elections::leader((&run.head().world).into()).map_or(Sample::Discarded, |(_, term)| {
+    let terms = elections::leader((&run.head().world).into()).map_or(TrialSample::Discarded, |(_, term)| {
         // n1 led term 1.
-        Sample::Value(term.saturating_sub(1) as f64)
+        TrialSample::Value(term.saturating_sub(1) as f64)
     });
     (outage, terms)
 }
 
 /// Returns the duration of the first outage after `from_us`, or 0 if there is none.
-fn first_outage(run: &mut Run, from_us: u64) -> Sample {
+fn first_outage(run: &mut Run, from_us: u64) -> TrialSample {
     let (mut last_us, mut outage_us) = (from_us, None);
     let until_us = from_us + OBSERVATION_US;
     while outage_us.is_none() {
@@ -144,10 +144,14 @@ fn first_outage(run: &mut Run, from_us: u64) -> Sample {
         });
         if played == 0 {
             let gap_us = until_us - last_us;
-            return if gap_us < MIN_OUTAGE_US { Sample::Value(0.0) } else { Sample::Censored(gap_us as f64) };
+            return if gap_us < MIN_OUTAGE_US {
+                TrialSample::Value(0.0)
+            } else {
+                TrialSample::Censored(gap_us as f64)
+            };
         }
     }
-    outage_us.map_or(Sample::Discarded, |gap_us| Sample::Value(gap_us as f64))
+    outage_us.map_or(TrialSample::Discarded, |gap_us| TrialSample::Value(gap_us as f64))
 }
 
 #[cfg(test)]
@@ -173,7 +177,7 @@ mod tests {
         for seed in 0..2 {
             assert!(outage_s(seed, ETCD, Fault::FollowerReturns) > 0.8, "{seed}");
             let (outage, terms) = measure_outage(seed, PRE_VOTE, Fault::FollowerReturns);
-            assert_eq!((outage, terms), (Sample::Value(0.0), Sample::Value(0.0)), "{seed}");
+            assert_eq!((outage, terms), (TrialSample::Value(0.0), TrialSample::Value(0.0)), "{seed}");
         }
     }
 }

@@ -6,7 +6,7 @@ use faultscope_protocol::recovery::{Account, CheckpointMethod};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::{CHECKPOINT, MONEY};
-use crate::recovery::history::{
+use crate::recovery::diagram_history::{
     CHECKPOINT_WIDTH, CheckpointMark, CheckpointState, FaultMark, Timelines, TransferMark,
 };
 use crate::recovery::strings::{self, branch_letter, dollars};
@@ -17,7 +17,7 @@ const LOOKAHEAD: u64 = 16;
 
 /// The mapping from branches and positions to the picture.
 #[derive(Clone, Copy)]
-struct Axes {
+struct TimelineAxes {
     rect: Rect,
     branches: usize,
     /// The position at the left edge.
@@ -26,7 +26,7 @@ struct Axes {
     scale: f64,
 }
 
-impl Axes {
+impl TimelineAxes {
     fn lane(self, branch: NodeId) -> Rect {
         self.rect.row(usize::from(branch.number().saturating_sub(1)), self.branches, 0.0)
     }
@@ -47,7 +47,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
     let end = history.end() + LOOKAHEAD;
     // A short history is scaled to fit; a longer one scrolls.
     let scale = (rect.width / end as f64).clamp(0.66, 2.4).max((rect.width / 640.0).min(1.5));
-    let axes = Axes {
+    let axes = TimelineAxes {
         rect,
         branches: world.servers().len(),
         first: end.saturating_sub((rect.width / scale).ceil() as u64),
@@ -141,7 +141,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
 /// Draws a transfer's arrow, and returns where to label it and in which colour.
 fn draw_transfer(
     widgets: &mut Widgets<'_>,
-    axes: Axes,
+    axes: TimelineAxes,
     mark: &TransferMark,
     end: u64,
 ) -> (Point, ColorToken) {
@@ -166,7 +166,7 @@ fn draw_transfer(
 }
 
 /// Draws a checkpoint and returns its bounds.
-fn draw_checkpoint(widgets: &mut Widgets<'_>, axes: Axes, mark: &CheckpointMark) -> Rect {
+fn draw_checkpoint(widgets: &mut Widgets<'_>, axes: TimelineAxes, mark: &CheckpointMark) -> Rect {
     let state = match mark.state {
         CheckpointState::Tentative => ChipState::Pending,
         CheckpointState::Permanent => ChipState::Stored,

@@ -3,9 +3,9 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::builder::trial_run;
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -102,15 +102,15 @@ fn random_time_us(seed: u64) -> u64 {
 
 fn series(
     name: &str,
-    measure: Measure,
+    measure: SampleUnit,
     reported: ReportedStatistic,
     trial: impl Fn(u64) -> Option<f64> + Send + Sync + 'static,
-) -> Series {
-    Series {
+) -> TrialSeries {
+    TrialSeries {
         name: name.to_owned(),
         measure,
         statistics: vec![reported],
-        trial: Box::new(move |seed| trial(seed).map_or(Sample::Discarded, Sample::Value)),
+        trial: Box::new(move |seed| trial(seed).map_or(TrialSample::Discarded, TrialSample::Value)),
     }
 }
 
@@ -120,8 +120,8 @@ pub(in crate::replication) static SEMI_SYNC_WITHOUT_REPLICA: Experiment =
         let first = ReportedStatistic::with_reference(Statistic::MEDIAN, 10e6, words::MARIADB);
         let later = ReportedStatistic::with_reference(Statistic::Max, 10e3, words::MARIADB_BELOW);
         Ok(vec![
-            series("MariaDB, COMMIT 1", Measure::Time, first, |seed| Some(commit_latencies(seed)?.0)),
-            series("MariaDB, COMMIT 2, 3, 4 …", Measure::Time, later, |seed| {
+            series("MariaDB, COMMIT 1", SampleUnit::Time, first, |seed| Some(commit_latencies(seed)?.0)),
+            series("MariaDB, COMMIT 2, 3, 4 …", SampleUnit::Time, later, |seed| {
                 Some(commit_latencies(seed)?.1)
             }),
         ])
@@ -149,10 +149,12 @@ fn commit_latencies(seed: u64) -> Option<(f64, f64)> {
 pub(in crate::replication) static READ_AFTER_COMMIT: Experiment =
     experiment::READ_AFTER_COMMIT.build(200, Vec::new, stale_read_series);
 
-fn stale_read_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn stale_read_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let read_series = |name, product, standbys: &'static [u16], reference, source| {
         let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
-        series(name, Measure::Fraction, reported, move |seed| Some(stale_read_rate(seed, product, standbys)))
+        series(name, SampleUnit::Fraction, reported, move |seed| {
+            Some(stale_read_rate(seed, product, standbys))
+        })
     };
     Ok(vec![
         read_series("PostgreSQL, on, a", &POSTGRES_ON, &[2], 0.12, words::POSTGRES),
@@ -194,7 +196,7 @@ pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
     experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
         let share = |name, ask, reference, source| {
             let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
-            series(name, Measure::Fraction, reported, move |seed| {
+            series(name, SampleUnit::Fraction, reported, move |seed| {
                 Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
             })
         };
@@ -202,7 +204,7 @@ pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
         Ok(vec![
             share("PostgreSQL, 1 + 1", "1", 1.0, words::POSTGRES),
             share("PostgreSQL, 1 + 2", "2", 0.0, words::FORMULA),
-            series("PostgreSQL, 1 + 1, rows", Measure::Count, rows, |seed| {
+            series("PostgreSQL, 1 + 1, rows", SampleUnit::Count, rows, |seed| {
                 Some(lost_writes(seed, "1")? as f64)
             }),
         ])
@@ -239,12 +241,12 @@ pub(in crate::replication) static PLANNED_HANDOVER: Experiment =
         let reported =
             |statistic, reference| ReportedStatistic::with_reference(statistic, reference, words::REDIS);
         let share = |name, product, reference| {
-            series(name, Measure::Fraction, reported(Statistic::Mean, reference), move |seed| {
+            series(name, SampleUnit::Fraction, reported(Statistic::Mean, reference), move |seed| {
                 Some(run_handover(seed, product)?.lost_fraction)
             })
         };
         Ok(vec![
-            series("Redis", Measure::Time, reported(Statistic::MEDIAN, 11.2e6), |seed| {
+            series("Redis", SampleUnit::Time, reported(Statistic::MEDIAN, 11.2e6), |seed| {
                 Some(run_handover(seed, &REDIS)?.lasted_us as f64)
             }),
             share("Redis, min-replicas-to-write 0", &REDIS, 1.0),

@@ -7,9 +7,9 @@ use faultscope_protocol::ring::key_name;
 use faultscope_protocol::ring::placement::{Algorithm, jump_path};
 use faultscope_scene::{Anchor, ColorToken, Point, Rect, Segment, Style, TextStyle};
 
-use super::cluster::{Cluster, Lookup, fill, tint};
+use super::cluster::{Cluster, KeyLookup, fill, tint};
 use super::{panel, servers};
-use crate::ring::appearance::{key_count, status_remark};
+use crate::ring::node_appearance::{key_count, status_remark};
 use crate::ring::ownership::KeyOwners;
 use crate::ring::strings;
 
@@ -89,7 +89,12 @@ fn draw_clients(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, row: Rect) {
 }
 
 /// Draws the traced key and the calculation of its owner, and returns the point below the key.
-fn draw_formula(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, lookup: &Lookup) -> Point {
+fn draw_formula(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    lookup: &KeyLookup,
+) -> Point {
     let count = cluster.members().len();
     let bucket = cluster.members().iter().position(|&server| server == lookup.owner).unwrap_or(0);
     let (key, position) = (&lookup.name, lookup.position);
@@ -119,7 +124,7 @@ fn draw_formula(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect
 }
 
 /// Draws the buckets that jump hashing visits.
-fn draw_jumps(diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &Lookup) {
+fn draw_jumps(diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &KeyLookup) {
     let path = jump_path(lookup.position, columns.len());
     let stops: Vec<Rect> = path.iter().filter_map(|&bucket| columns.get(bucket as usize).copied()).collect();
     let mut widgets = diagram.widgets(None).behind();
@@ -136,7 +141,7 @@ fn draw_jumps(diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &Lookup) {
 }
 
 /// Draws each server's rendezvous score, scaled to 0–99.
-fn draw_scores(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &Lookup) {
+fn draw_scores(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &KeyLookup) {
     let scores = cluster.placement().rendezvous_scores(lookup.position);
     let mut widgets = diagram.widgets(None);
     for ((&server, score), column) in cluster.members().iter().zip(scores).zip(columns) {
@@ -153,7 +158,7 @@ fn draw_scores(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, columns: &[Rect
 }
 
 /// Draws the table of hash slots as a bar, with a pointer at the traced key's slot.
-fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, lookup: &Lookup) {
+fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, lookup: &KeyLookup) {
     let (labels, bar) = (rect.take_top(LABEL_HEIGHT), rect.take_top(20.0));
     let first = diagram.localize(strings::FIRST_SLOT);
     let mut widgets = diagram.widgets(None);

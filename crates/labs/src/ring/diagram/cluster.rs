@@ -25,7 +25,7 @@ pub(super) fn fill(diagram: &Diagram<'_>, text: LocalizedText, values: &[(&str, 
 }
 
 /// A key whose lookup the diagram traces.
-pub(super) struct Lookup {
+pub(super) struct KeyLookup {
     pub(super) name: String,
     /// The ID, if the key is preloaded.
     pub(super) key: Option<u32>,
@@ -35,7 +35,7 @@ pub(super) struct Lookup {
     pub(super) is_violation: bool,
 }
 
-impl Lookup {
+impl KeyLookup {
     pub(super) fn chip(&self) -> Chip {
         let state = if self.is_violation { ChipState::Lost } else { ChipState::Emphasized };
         Chip::new(self.name.as_str(), tint(self.owner)).with_state(state)
@@ -43,7 +43,7 @@ impl Lookup {
 }
 
 /// The number of keys of which a server is the primary replica.
-pub(super) struct Load {
+pub(super) struct ServerLoad {
     pub(super) server: NodeId,
     /// The keys that it has. A moving key counts for its old owner until it arrives.
     pub(super) held: u64,
@@ -65,7 +65,7 @@ pub(super) struct Cluster<'a> {
     pub(super) table: &'a KeyTable,
     /// The moving keys that their new owner does not have, in the table's order.
     pub(super) absent: Vec<&'a KeyOwners>,
-    pub(super) lookup: Option<Lookup>,
+    pub(super) lookup: Option<KeyLookup>,
 }
 
 impl<'a> Cluster<'a> {
@@ -76,7 +76,7 @@ impl<'a> Cluster<'a> {
             Self { world, params, history, view, ownership, table, absent: Vec::new(), lookup: None };
         cluster.absent = table.keys.iter().filter(|key| !cluster.has_arrived(key)).collect();
         cluster.lookup = cluster.traced_key(diagram).and_then(|(name, is_violation)| {
-            cluster.look_up(name).map(|lookup| Lookup { is_violation, ..lookup })
+            cluster.look_up(name).map(|lookup| KeyLookup { is_violation, ..lookup })
         });
         Some(cluster)
     }
@@ -97,7 +97,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Finds the owner of any key in the placement that reads use.
-    pub(super) fn look_up(&self, name: String) -> Option<Lookup> {
+    pub(super) fn look_up(&self, name: String) -> Option<KeyLookup> {
         let named = (FIRST_NAMED_KEY..).zip(KEY_NAMES).find(|(_, word)| *word == name).map(|(key, _)| key);
         let key = named
             .or_else(|| name.parse().ok())
@@ -109,7 +109,7 @@ impl<'a> Cluster<'a> {
                 (position, *self.members().get(self.placement().owner(position)? as usize)?)
             }
         };
-        Some(Lookup { name, key, position, owner, is_violation: false })
+        Some(KeyLookup { name, key, position, owner, is_violation: false })
     }
 
     /// Returns the members that serve reads.
@@ -187,18 +187,18 @@ impl<'a> Cluster<'a> {
         Chip::new(key_name(key.key), tint(self.serving(key.before, key.after))).with_state(state)
     }
 
-    pub(super) fn load(&self, server: NodeId) -> Load {
+    pub(super) fn load(&self, server: NodeId) -> ServerLoad {
         let gained = self.table.count(&|before, after| before != server && after == server);
         let lost = self.table.count(&|before, after| before == server && after != server);
         let kept = self.table.count(&|before, after| before == server && after == server);
         let awaited = self.absent.iter().filter(|key| key.after == server).count() as u64;
         let unsent =
             self.absent.iter().filter(|key| key.before == server && self.is_changing()).count() as u64;
-        Load { server, held: kept + gained - awaited + unsent, awaited, gained, lost }
+        ServerLoad { server, held: kept + gained - awaited + unsent, awaited, gained, lost }
     }
 
     /// Returns the loads of the members before and after the latest change, in ID order.
-    pub(super) fn loads(&self) -> Vec<Load> {
+    pub(super) fn loads(&self) -> Vec<ServerLoad> {
         let servers = self.world.servers().map(|node| node.id);
         servers.filter(|&id| self.ownership.view.involves(id)).map(|id| self.load(id)).collect()
     }

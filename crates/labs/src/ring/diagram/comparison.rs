@@ -6,10 +6,10 @@ use faultscope_framework::lab::units::format_thousands;
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::cluster::{Cluster, fill, tint};
-use super::dial::{self, Dial};
+use super::dial::{self, RingGeometry};
 use super::panel;
-use super::servers::Places;
-use crate::ring::appearance::key_count;
+use super::servers::NodePositions;
+use crate::ring::node_appearance::key_count;
 use crate::ring::ownership::KeyTable;
 use crate::ring::strings;
 
@@ -86,13 +86,13 @@ fn draw_header(
 
 /// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
 fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, table: &KeyTable) {
-    let dial = Dial::new(bounds, false);
+    let dial = RingGeometry::new(bounds, false);
     dial.draw_dots(diagram, table, &|_| true);
     if dial.radius < MIN_SERVERS_RADIUS {
         return;
     }
-    let places = Places::inside(cluster, dial.center, dial.inner_radius());
-    Dial::draw_flows(diagram, table, &places);
+    let places = NodePositions::inside(cluster, dial.center, dial.inner_radius());
+    RingGeometry::draw_flows(diagram, table, &places);
     let mut widgets = diagram.widgets(None);
     for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {
         let (tint, radius) = (tint(disc.server), places.diameter / 2.0 - 1.5);

@@ -7,9 +7,9 @@ use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::diagram::{Chip, Diagram, DialArc, Tint, font};
 use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
 
-use super::cluster::{Cluster, Lookup, fill, tint};
-use super::servers::Places;
-use crate::ring::appearance::status_remark;
+use super::cluster::{Cluster, KeyLookup, fill, tint};
+use super::servers::NodePositions;
+use crate::ring::node_appearance::status_remark;
 use crate::ring::ownership::{ArcOwners, KeyOwners, KeyTable};
 use crate::ring::strings;
 
@@ -23,7 +23,7 @@ const NOTE_FONT: TextStyle = TextStyle::serif(15.0);
 
 /// The geometry of a ring, in pixels.
 #[derive(Clone, Copy)]
-pub(super) struct Dial {
+pub(super) struct RingGeometry {
     bounds: Rect,
     pub(super) center: Point,
     /// The radius of the centre line of the arcs.
@@ -34,7 +34,7 @@ pub(super) struct Dial {
     band: f64,
 }
 
-impl Dial {
+impl RingGeometry {
     /// Fits a ring into `bounds`, with space around it for named keys or for dots.
     pub(super) fn new(bounds: Rect, has_names: bool) -> Self {
         let half = bounds.width.min(bounds.height) / 2.0;
@@ -83,7 +83,7 @@ impl Dial {
     }
 
     /// Draws an arrow for each pair of servers between which keys move, as wide as their number.
-    pub(super) fn draw_flows(diagram: &mut Diagram<'_>, table: &KeyTable, places: &Places) {
+    pub(super) fn draw_flows(diagram: &mut Diagram<'_>, table: &KeyTable, places: &NodePositions) {
         let mut widgets = diagram.widgets(None).behind();
         let mut pen = widgets.pen();
         for (&(before, after), &count) in table.counts.iter().filter(|((before, after), _)| before != after) {
@@ -101,7 +101,7 @@ impl Dial {
         }
     }
 
-    fn draw_arcs(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &Places) {
+    fn draw_arcs(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
         let arcs = cluster.ownership.arcs();
         let mut widgets = diagram.widgets(None).behind();
         let serving = |arc: &ArcOwners| {
@@ -205,7 +205,13 @@ impl Dial {
     }
 
     /// Traces a lookup: from the centre to the key's hash, then clockwise to its owner's position.
-    fn draw_lookup(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, lookup: &Lookup, places: &Places) {
+    fn draw_lookup(
+        self,
+        cluster: &Cluster<'_>,
+        diagram: &mut Diagram<'_>,
+        lookup: &KeyLookup,
+        places: &NodePositions,
+    ) {
         let (placement, turn) = (cluster.placement(), cluster.ownership.turn(lookup.position));
         let points = placement.points();
         let mut onwards = points.iter().cycle().skip(placement.successor(lookup.position)).take(points.len());
@@ -286,7 +292,7 @@ impl Dial {
 }
 
 /// Writes a server's status beside its disc, preferably towards the centre.
-fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: Dial, server: NodeId) {
+fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: RingGeometry, server: NodeId) {
     let Some(disc) = diagram.placement(server).map(|placement| placement.bounds) else { return };
     let Some((text, color)) = status_remark(cluster.world, cluster.history, server, diagram.lang()) else {
         return;
@@ -310,10 +316,10 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: Dial, ser
 /// Draws the ring with all nodes in `bounds`.
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
     let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
-    let dial = Dial::new(bounds, has_names);
-    let on_ring = Places::on_ring(cluster, dial.center, dial.radius);
+    let dial = RingGeometry::new(bounds, has_names);
+    let on_ring = NodePositions::on_ring(cluster, dial.center, dial.radius);
     let is_on_ring = on_ring.is_some();
-    let places = on_ring.unwrap_or_else(|| Places::inside(cluster, dial.center, dial.inner_radius()));
+    let places = on_ring.unwrap_or_else(|| NodePositions::inside(cluster, dial.center, dial.inner_radius()));
     places.draw(cluster, diagram, dial.center);
     dial.draw_arcs(cluster, diagram, &places);
     if has_names {
@@ -343,7 +349,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rec
             dial.draw_arc_labels(cluster, diagram);
         }
         if cluster.is_changing() {
-            Dial::draw_flows(diagram, cluster.table, &places);
+            RingGeometry::draw_flows(diagram, cluster.table, &places);
         }
     }
 }

@@ -8,7 +8,7 @@ use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::ring::{Phase, key_name};
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
-use super::cluster::{Cluster, Load, fill, tint};
+use super::cluster::{Cluster, ServerLoad, fill, tint};
 use crate::ring::has_load_bound;
 use crate::ring::ownership::KeyOwners;
 use crate::ring::strings::{self, setting};
@@ -55,7 +55,7 @@ pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut r
 }
 
 /// Draws each server's key count as a chip in its colour, with the effect of the latest change if that fits.
-fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[Load]) {
+fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
     let lines = loads.len().div_ceil(COUNTS_PER_LINE);
     for (index, load) in loads.iter().enumerate() {
         let line = rect.row(index / COUNTS_PER_LINE, lines, 0.0).centered(rect.width, MIN_LINE_PITCH - 2.0);
@@ -75,7 +75,7 @@ fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loa
 }
 
 /// Formats the effect of the latest change on a server's key count.
-fn format_delta(load: &Load) -> String {
+fn format_delta(load: &ServerLoad) -> String {
     match load.gained.cmp(&load.lost) {
         Ordering::Greater => format!("+{}", format_thousands(load.gained - load.lost)),
         Ordering::Less => format!("−{}", format_thousands(load.lost - load.gained)),
@@ -89,7 +89,7 @@ fn load_bound(cluster: &Cluster<'_>) -> Option<u64> {
     has_load_bound(cluster.params.algorithm).then(|| cluster.params.scheme().bound(keys, members))
 }
 
-fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &Load) -> bool {
+fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &ServerLoad) -> bool {
     load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.violation("within-bound").is_some()
 }
 
@@ -218,8 +218,8 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
     cluster.table.keys.iter().filter_map(chip).collect()
 }
 
-fn name_width(cluster: &Cluster<'_>, loads: &[Load]) -> f64 {
-    let width = |load: &Load| font::BODY.bold().width_of(&cluster.params.server_name(load.server));
+fn name_width(cluster: &Cluster<'_>, loads: &[ServerLoad]) -> f64 {
+    let width = |load: &ServerLoad| font::BODY.bold().width_of(&cluster.params.server_name(load.server));
     loads.iter().map(width).fold(0.0, f64::max) + 6.0
 }
 
@@ -228,7 +228,7 @@ fn draw_row_ends(
     cluster: &Cluster<'_>,
     diagram: &mut Diagram<'_>,
     mut row: Rect,
-    load: &Load,
+    load: &ServerLoad,
     width: f64,
 ) -> Rect {
     let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
@@ -246,7 +246,12 @@ fn delta_width(cluster: &Cluster<'_>) -> f64 {
     if cluster.has_few_keys() { 0.5 * DELTA_WIDTH } else { DELTA_WIDTH }
 }
 
-fn draw_key_rows(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, loads: &[Load]) -> bool {
+fn draw_key_rows(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    loads: &[ServerLoad],
+) -> bool {
     let rows: Vec<Vec<Chip>> = loads.iter().map(|load| stored_chips(cluster, load.server)).collect();
     let name_width = name_width(cluster, loads);
     let chip_width =
@@ -276,7 +281,7 @@ fn draw_key_rows(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rec
     true
 }
 
-fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[Load]) {
+fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
     let columns = if rect.height < 16.0 * loads.len() as f64 && rect.width >= 300.0 { 2 } else { 1 };
     let lines = loads.len().div_ceil(columns).max(1);
     let rect = Rect { height: rect.height.min(42.0 * lines as f64), ..rect };
@@ -285,8 +290,9 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
     }
     let bound = load_bound(cluster);
     // The scale covers both sides of a change, so that it is constant while keys move.
-    let peak =
-        |load: &Load| cluster.table.count(&|before, after| before == load.server || after == load.server);
+    let peak = |load: &ServerLoad| {
+        cluster.table.count(&|before, after| before == load.server || after == load.server)
+    };
     let full = loads.iter().map(peak).chain(bound).max().unwrap_or(0).max(1) as f64;
     let name_width = name_width(cluster, loads);
     for (index, load) in loads.iter().enumerate() {

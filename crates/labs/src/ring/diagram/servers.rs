@@ -16,7 +16,7 @@ const NAMED_DIAMETER: f64 = 52.0;
 const MIN_DIAMETER: f64 = 22.0;
 
 /// A server's disc.
-pub(super) struct Disc {
+pub(super) struct ServerDisc {
     pub(super) server: NodeId,
     pub(super) center: Point,
     /// The server's only position on the ring, in turns, if it has no virtual nodes.
@@ -24,14 +24,14 @@ pub(super) struct Disc {
 }
 
 /// The places of all nodes.
-pub(super) struct Places {
-    pub(super) discs: Vec<Disc>,
+pub(super) struct NodePositions {
+    pub(super) discs: Vec<ServerDisc>,
     pub(super) diameter: f64,
     /// The radius of the free space around the centre.
     free_radius: f64,
 }
 
-impl Places {
+impl NodePositions {
     /// Puts each member at its hash, if it has only one. A server that is not a member, or would cover another,
     /// goes just inside the ring.
     pub(super) fn on_ring(cluster: &Cluster<'_>, center: Point, radius: f64) -> Option<Self> {
@@ -62,7 +62,7 @@ impl Places {
                     .all(|disc| disc.center.distance(center.polar(distance, angle)) >= diameter)
             })?;
             places.free_radius = places.free_radius.min(distance - diameter / 2.0);
-            places.discs.push(Disc { server, center: center.polar(distance, angle), turn: Some(turn) });
+            places.discs.push(ServerDisc { server, center: center.polar(distance, angle), turn: Some(turn) });
         }
         (places.free_radius >= MIN_DIAMETER + 4.0).then_some(places)
     }
@@ -82,7 +82,7 @@ impl Places {
         let place = |(index, server): (usize, NodeId)| {
             let offset = [1.0, 0.5, 0.25].get(index / slots).copied().unwrap_or(0.75);
             let turn = ((index % slots) as f64 + offset) / slots as f64;
-            Disc { server, center: center.polar(distance, turn), turn: None }
+            ServerDisc { server, center: center.polar(distance, turn), turn: None }
         };
         let discs = cluster.world.servers().map(|node| node.id).enumerate().map(place).collect();
         Self { discs, diameter, free_radius: radius - diameter }

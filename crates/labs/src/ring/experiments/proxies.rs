@@ -2,12 +2,12 @@
 //! the balance of numbered keys.
 
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::ring::placement::{Placement, Scheme, moved};
+use faultscope_protocol::ring::placement::{Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 
 use super::words::{self, experiment};
@@ -61,15 +61,15 @@ const SERVERS: [&str; 4] = ["n1", "n2", "n3", "n4"];
 
 fn series(
     name: &str,
-    measure: Measure,
+    measure: SampleUnit,
     (value, source): (f64, LocalizedText),
     trial: impl Fn(u64) -> f64 + Send + Sync + 'static,
-) -> Series {
-    Series {
+) -> TrialSeries {
+    TrialSeries {
         name: name.to_owned(),
         measure,
         statistics: vec![ReportedStatistic::with_reference(Statistic::MEDIAN, value, source)],
-        trial: Box::new(move |seed| Sample::Value(trial(seed))),
+        trial: Box::new(move |seed| TrialSample::Value(trial(seed))),
     }
 }
 
@@ -77,10 +77,10 @@ fn series(
 pub(in crate::ring) static CONFIGURATION: Experiment =
     experiment::RING_CONFIGURATION.build(100, Vec::new, configuration_series);
 
-fn configuration_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn configuration_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (by_position, by_id) = (product_scheme(&BY_POSITION, &HAPROXY), product_scheme(&RING, &HAPROXY_ID));
     let series = |name, reference, scheme, later: &'static [&str]| {
-        series(name, Measure::Fraction, (reference, words::HAPROXY), move |seed| {
+        series(name, SampleUnit::Fraction, (reference, words::HAPROXY), move |seed| {
             moved_fraction(seed, scheme, later, None)
         })
     };
@@ -92,13 +92,13 @@ fn configuration_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
         series("HAProxy, 1234 → 4321", 1.0, by_position, &["n4", "n3", "n2", "n1"]),
         series("HAProxy, id, 1234 → 234", 0.29, by_id, &SERVERS[1..]),
         // A server that is down keeps its list position.
-        self::series("HAProxy, 1 DOWN", Measure::Fraction, (0.0, words::HAPROXY), down),
+        self::series("HAProxy, 1 DOWN", SampleUnit::Fraction, (0.0, words::HAPROXY), down),
     ])
 }
 
 /// Returns the fraction of keys that move when the four servers become `later`, ignoring keys owned by
 /// `excluded`.
-fn moved_fraction(seed: u64, scheme: Scheme, later: &[&str], excluded: Option<&str>) -> f64 {
+fn moved_fraction(seed: u64, scheme: PlacementScheme, later: &[&str], excluded: Option<&str>) -> f64 {
     let keys: Vec<String> = (0..KEYS).map(|key| format!("{seed:x}/{key}")).collect();
     let build_placement = |servers: &[&str]| Placement::new(scheme, servers.iter().copied());
     let (before, after) = (build_placement(&SERVERS), build_placement(later));
@@ -113,10 +113,10 @@ fn moved_fraction(seed: u64, scheme: Scheme, later: &[&str], excluded: Option<&s
 pub(in crate::ring) static NUMBERED_KEYS: Experiment =
     experiment::RING_NUMBERED_KEYS.build(200, Vec::new, numbered_key_series);
 
-fn numbered_key_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn numbered_key_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name, value, source, variant: &VariantRow<RingModel>, product: &ProductPreset| {
         let scheme = product_scheme(variant, product);
-        series(name, Measure::Count, (value, source), move |seed| max_to_mean_load(seed, scheme))
+        series(name, SampleUnit::Count, (value, source), move |seed| max_to_mean_load(seed, scheme))
     };
     Ok(vec![
         series("HAProxy", 1.2, words::HAPROXY, &BY_POSITION, &HAPROXY),
@@ -127,7 +127,7 @@ fn numbered_key_series(_: &Settings) -> Result<Vec<Series>, LocalizedText> {
     ])
 }
 
-fn max_to_mean_load(seed: u64, scheme: Scheme) -> f64 {
+fn max_to_mean_load(seed: u64, scheme: PlacementScheme) -> f64 {
     let prefix = random_prefix(seed);
     let placement = Placement::new(scheme, SERVERS);
     let mut loads = [0_u32; SERVERS.len()];
@@ -152,8 +152,8 @@ fn random_prefix(seed: u64) -> String {
 mod tests {
     use super::*;
 
-    fn medians(all_series: Vec<Series>, trials: u64) -> Vec<f64> {
-        let median = |series: Series| {
+    fn medians(all_series: Vec<TrialSeries>, trials: u64) -> Vec<f64> {
+        let median = |series: TrialSeries| {
             let mut samples: Vec<f64> =
                 (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
             samples.sort_by(f64::total_cmp);

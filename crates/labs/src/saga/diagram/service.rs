@@ -2,11 +2,11 @@
 
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::saga::{Message, PAYMENT, Params, Rule, Saga, Service, State, Style};
+use faultscope_protocol::saga::{CoordinationStyle, Message, PAYMENT, Params, Rule, Saga, Service, State};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style as Stroke};
 
 use super::{BACKWARD, FORWARD};
-use crate::saga::history::{OrderRecord, ledger};
+use crate::saga::diagram_history::{OrderRecord, ledger};
 use crate::saga::strings::{self, dollars, signed_dollars};
 use crate::saga::{Node, World, state};
 
@@ -150,7 +150,9 @@ fn lines(
             Some(State::Held) if is_open => {
                 lines.push((strings::RESERVED, reservation(order).with_state(ChipState::Pending)));
             }
-            Some(State::Undone) if params.style == Style::Tcc && record.applied.contains(&node.id) => {
+            Some(State::Undone)
+                if params.style == CoordinationStyle::Tcc && record.applied.contains(&node.id) =>
+            {
                 lines.push((strings::RELEASED, reservation(order).with_state(ChipState::Absent)));
             }
             _ => {}

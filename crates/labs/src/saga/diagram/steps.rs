@@ -5,12 +5,12 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Widgets, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::saga::{
-    ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction, Style as SagaStyle,
+    CoordinationStyle as SagaStyle, ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction,
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::{BACKWARD, FORWARD, is_rolling_back};
-use crate::saga::history::OrderRecord;
+use crate::saga::diagram_history::OrderRecord;
 use crate::saga::strings::{self, dollars};
 use crate::saga::{World, state};
 

@@ -35,8 +35,8 @@ fn all_yes_commits_everywhere_at_the_textbook_cost() {
         assert_eq!(world.replies[&op], Reply::Committed { transaction: t(1) });
         let nodes = numbers.iter().map(|&it| n(it)).chain([n(1)]);
         let forced = nodes.map(|id| world.nodes[&id].disk.forced_writes(t(1))).sum();
-        let cost = Cost { forced_writes: forced, ..world.oracle.costs[&t(1)] };
-        assert_eq!(cost, Cost::for_commit(participants.into()));
+        let cost = TransactionCost { forced_writes: forced, ..world.oracle.costs[&t(1)] };
+        assert_eq!(cost, TransactionCost::for_commit(participants.into()));
         assert_eq!(cost.messages + cost.acks, 4 * u32::from(participants));
         assert!(numbers.iter().all(|&it| world.node(n(it)).state(t(1)) == Some(State::Committed)));
         assert_eq!(world.oracle.decisions(t(1)).len(), usize::from(participants) + 1, "AC4, AC5");
@@ -52,7 +52,7 @@ fn one_no_aborts_everywhere() {
     world.settle();
     assert_eq!(world.replies[&refused], Reply::Aborted { transaction: t(1) });
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);
-    assert!(world.has_note(n(3), Note::VotedNo { transaction: t(1), refusal: Refusal::Asked }));
+    assert!(world.has_note(n(3), Note::VotedNo { transaction: t(1), refusal: NoVoteReason::Asked }));
     assert!(world.nodes[&n(1)].disk.decision(t(1)).is_none(), "the abort should not be logged");
     let next = world.transfer(&[2, 3, 4], 10);
     world.settle();
@@ -63,15 +63,15 @@ fn one_no_aborts_everywhere() {
 #[test]
 fn invalid_account_or_balance_votes_no() {
     let cases = [
-        (transfer(&[2, 3], 101), Refusal::InsufficientFunds),
-        (transfer(&[2, 3], i64::MAX), Refusal::InsufficientFunds),
+        (transfer(&[2, 3], 101), NoVoteReason::InsufficientFunds),
+        (transfer(&[2, 3], i64::MAX), NoVoteReason::InsufficientFunds),
         (
             [(2, 11, -1), (3, 1, 1)].map(|(it, account, amount)| part(it, account, amount)).to_vec(),
-            Refusal::UnknownAccount,
+            NoVoteReason::UnknownAccount,
         ),
         (
             [(2, 0, -1), (3, 1, 1)].map(|(it, account, amount)| part(it, account, amount)).to_vec(),
-            Refusal::UnknownAccount,
+            NoVoteReason::UnknownAccount,
         ),
     ];
     for (parts, refusal) in cases {
@@ -96,7 +96,7 @@ fn lock_conflict_votes_no() {
     let op = world.transfer(&[3, 4], 10);
     world.settle();
     assert_eq!(world.replies[&op], Reply::Aborted { transaction: t(2) });
-    let note = Note::VotedNo { transaction: t(2), refusal: Refusal::LockConflict };
+    let note = Note::VotedNo { transaction: t(2), refusal: NoVoteReason::LockConflict };
     assert!(world.has_note(n(3), note));
     world.heal_and_check();
 }
@@ -604,7 +604,7 @@ fn peer_that_has_not_voted_unblocks_participant() {
     world.fire(n(2), Timer::Inquire(t(1)));
     world.settle();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted), Some(State::Prepared), Some(State::Aborted)]);
-    let refused = Note::VotedNo { transaction: t(1), refusal: Refusal::AskedByPeer };
+    let refused = Note::VotedNo { transaction: t(1), refusal: NoVoteReason::AskedByPeer };
     assert!(world.has_note(n(4), refused));
     world.heal_and_check();
     assert_eq!(states(&world, 2..5, 1), [Some(State::Aborted); 3]);

@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
 use crate::commit::{
-    ACCEPTOR, COORDINATOR, Command, Commit, Cost, Decision, Message, Note, PARTICIPANT, Params, Reply, Rule,
-    Stable, TransactionId, TransferPart, Variant,
+    ACCEPTOR, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Reply, Rule,
+    Stable, TransactionCost, TransactionId, TransferPart, Variant,
 };
 use crate::test_cluster::{TestCluster, TestOracle, n};
 
 #[derive(Default)]
 pub(super) struct CommitOracle {
-    pub(super) costs: BTreeMap<TransactionId, Cost>,
+    pub(super) costs: BTreeMap<TransactionId, TransactionCost>,
     pub(super) violations: Vec<String>,
     parts: BTreeMap<TransactionId, Vec<TransferPart>>,
     decisions: BTreeMap<TransactionId, BTreeMap<NodeId, BTreeSet<Decision>>>,

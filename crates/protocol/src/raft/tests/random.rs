@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use faultscope_core::NodeId;
 use faultscope_testing::by_tier;
 
-use super::super::{Command, Entry, Note, Op, Params, Raft, Reply, Role, Server, Stable, Value};
+use super::super::{Command, Entry, LogOperation, Note, Params, Raft, Reply, Role, Server, Stable, Value};
 use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without};
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
@@ -18,7 +18,7 @@ struct SafetyOracle {
     leaders: BTreeMap<u64, NodeId>,
     votes: BTreeMap<(NodeId, u64), NodeId>,
     /// The operation and preceding term of each entry, by index and term.
-    entries: BTreeMap<(u64, u64), (Op, u64)>,
+    entries: BTreeMap<(u64, u64), (LogOperation, u64)>,
     committed: BTreeMap<u64, Entry>,
     leader_logs: BTreeMap<(NodeId, u64), BTreeMap<u64, Entry>>,
     terms: BTreeMap<NodeId, u64>,
@@ -219,7 +219,8 @@ fn assert_properties_hold(params: Params, snapshot_after: u32, servers: u16, see
             .unwrap_or_else(|violation| panic!("{params:?}, {servers} servers, seed {seed}: {violation}"));
         leaders += oracle.leaders.len();
         committed += oracle.committed.len();
-        changes += oracle.committed.values().filter(|entry| matches!(entry.op, Op::Config { .. })).count();
+        changes +=
+            oracle.committed.values().filter(|entry| matches!(entry.op, LogOperation::Config { .. })).count();
     }
     assert!(
         !params.allows_membership_changes() || changes > seeds as usize * 3,

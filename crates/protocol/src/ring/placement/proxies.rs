@@ -148,12 +148,12 @@ pub fn crc32_short(key: &str) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Algorithm, Scheme};
+    use super::super::{Algorithm, PlacementScheme};
     use super::*;
 
     /// Returns the server numbers that own `user:0`, `user:37`, `user:74` and so on.
     fn owners(algorithm: Algorithm, proxy: Proxy, servers: &[&str]) -> String {
-        let scheme = Scheme { proxy, virtual_nodes: 16, ..Scheme::new(algorithm) };
+        let scheme = PlacementScheme { proxy, virtual_nodes: 16, ..PlacementScheme::new(algorithm) };
         let placement = Placement::new(scheme, servers.iter().copied());
         let owner = |key: u32| placement.owner(scheme.position(&format!("user:{}", key * 37), 0));
         let owners = (0..48).filter_map(owner);

@@ -6,10 +6,10 @@ use super::*;
 const KEYS: [&str; 6] = ["0", "1", "2", "alpha", "beta", "键"];
 
 fn four_nodes(algorithm: Algorithm) -> Placement {
-    Placement::new(Scheme::new(algorithm), ["n1", "n2", "n3", "n4"])
+    Placement::new(PlacementScheme::new(algorithm), ["n1", "n2", "n3", "n4"])
 }
 
-fn positions(scheme: Scheme) -> Vec<u64> {
+fn positions(scheme: PlacementScheme) -> Vec<u64> {
     (0..).zip(KEYS).map(|(index, key)| scheme.position(key, index)).collect()
 }
 
@@ -69,8 +69,8 @@ fn ketama_matches_libketama() {
 #[test]
 fn ring_matches_golden_values() {
     let ring = four_nodes(Algorithm::Ring);
-    let first = Point { position: 236681187843717064, node: 0, number: 6 };
-    let last = Point { position: 18266215896394862921, node: 2, number: 2 };
+    let first = VirtualNode { position: 236681187843717064, node: 0, number: 6 };
+    let last = VirtualNode { position: 18266215896394862921, node: 2, number: 2 };
     assert_eq!((ring.points().first(), ring.points().last()), (Some(&first), Some(&last)));
     assert_eq!(
         positions(ring.scheme()),
@@ -98,7 +98,7 @@ fn naive_algorithms_match_golden_values() {
     assert_eq!(positions(off.scheme()), [92429, 115884, 87217, 107600, 14438, 113822]);
     assert_eq!(owners(&off), by_index([1, 0, 1, 0, 2, 2]));
     assert_eq!(owners(&four_nodes(Algorithm::ModN)), by_index([0, 1, 2, 1, 1, 0]));
-    let hashed = Scheme { hashed_keys: true, ..Scheme::new(Algorithm::ModN) };
+    let hashed = PlacementScheme { hashed_keys: true, ..PlacementScheme::new(Algorithm::ModN) };
     assert_eq!(owners(&Placement::new(hashed, ["n1", "n2", "n3", "n4"])), by_index([0, 0, 1, 1, 1, 0]));
     assert_eq!(owners(&four_nodes(Algorithm::Mod360)), by_index([0, 1, 2, 3, 0, 1]));
     assert_eq!(four_nodes(Algorithm::ModN).replicas(3, 3), [3, 0, 1]);
@@ -178,11 +178,12 @@ fn bounded_loads_match_golden_values() {
 #[test]
 fn numbered_keys_cluster_without_mixing() {
     let high = |key: u64| key >> 32;
-    let found: Vec<u64> = positions(Scheme::new(Algorithm::Unmixed)).into_iter().map(high).collect();
+    let found: Vec<u64> = positions(PlacementScheme::new(Algorithm::Unmixed)).into_iter().map(high).collect();
     assert_eq!(found, [177621, 177622, 177623, 253193259, 2090109345, 193635792]);
     let max_to_mean = |algorithm, nodes: u64| {
-        let placement = Placement::new(Scheme::new(algorithm), (1..=nodes).map(|node| format!("n{node}")));
-        Balance::from_loads(&loads(&placement, 2_000)).max_to_mean_ppm
+        let placement =
+            Placement::new(PlacementScheme::new(algorithm), (1..=nodes).map(|node| format!("n{node}")));
+        BalanceStats::from_loads(&loads(&placement, 2_000)).max_to_mean_ppm
     };
     assert_eq!(max_to_mean(Algorithm::Unmixed, 7), 3_500_000);
     for nodes in 2..=12 {
@@ -195,7 +196,7 @@ fn numbered_keys_cluster_without_mixing() {
 /// nodes.
 #[test]
 fn slots_match_redis_cluster() {
-    let scheme = Scheme::new(Algorithm::Slots);
+    let scheme = PlacementScheme::new(Algorithm::Slots);
     for (key, slot) in [
         ("123456789", 12739),
         ("foo", 12182),
@@ -222,7 +223,7 @@ fn slots_match_redis_cluster() {
 /// Slots move only to a joining node or from a leaving one, and shares differ by at most one slot.
 #[test]
 fn slot_rebalancing_is_minimal_and_even() {
-    let scheme = Scheme::new(Algorithm::Slots);
+    let scheme = PlacementScheme::new(Algorithm::Slots);
     for seed in 0..30 {
         let mut names = node_set(seed);
         let mut placement = Placement::new(scheme, names.clone());
@@ -277,7 +278,7 @@ fn removing_first_server_moves_most_keys_by_position() {
     let keys: Vec<String> = (0..10_000).map(|key| key.to_string()).collect();
     let names: Vec<String> = (1..=8).map(|node| format!("n{node}")).collect();
     let moves = |algorithm| {
-        let scheme = Scheme { virtual_nodes: 100, ..Scheme::new(algorithm) };
+        let scheme = PlacementScheme { virtual_nodes: 100, ..PlacementScheme::new(algorithm) };
         let place = |names: &[String]| Placement::new(scheme, names.to_vec());
         let (all, rest) = (place(&names), place(&names[1..]));
         let before = all.place(keys.iter().map(String::as_str));
@@ -303,7 +304,7 @@ fn prepending_a_key_moves_keys_only_under_mod_360() {
 #[test]
 fn off_by_ring_depends_on_the_order_of_the_list() {
     let moves = |algorithm| {
-        let rotated = Placement::new(Scheme::new(algorithm), ["n2", "n3", "n4", "n1"]);
+        let rotated = Placement::new(PlacementScheme::new(algorithm), ["n2", "n3", "n4", "n1"]);
         moved(&four_nodes(algorithm).place(KEYS), &rotated.place(KEYS)).len()
     };
     assert_eq!((moves(Algorithm::OffByRing), moves(Algorithm::Ring), moves(Algorithm::Ketama)), (6, 0, 0));
@@ -312,10 +313,11 @@ fn off_by_ring_depends_on_the_order_of_the_list() {
 #[test]
 fn handles_empty_and_duplicate_node_lists() {
     for algorithm in Algorithm::ALL {
-        let none = Placement::new(Scheme::new(algorithm), Vec::<String>::new());
+        let none = Placement::new(PlacementScheme::new(algorithm), Vec::<String>::new());
         assert_eq!((none.owner(7), none.replicas(u64::MAX, 3)), (None, vec![]), "{}", algorithm.name());
         assert!(none.place(KEYS).is_empty());
-        let duplicates = Placement::new(Scheme { virtual_nodes: 0, ..Scheme::new(algorithm) }, ["", ""]);
+        let duplicates =
+            Placement::new(PlacementScheme { virtual_nodes: 0, ..PlacementScheme::new(algorithm) }, ["", ""]);
         let mut both = duplicates.replicas(u64::MAX, 9);
         both.sort_unstable();
         assert_eq!(both, [0, 1], "{}", algorithm.name());
@@ -329,12 +331,12 @@ fn handles_empty_and_duplicate_node_lists() {
 
 #[test]
 fn balance_statistics_are_exact() {
-    let balance = Balance::from_loads(&[2, 4, 4, 4, 5, 5, 7, 9]); // mean 5, standard deviation 2: the textbook example
+    let balance = BalanceStats::from_loads(&[2, 4, 4, 4, 5, 5, 7, 9]); // mean 5, standard deviation 2: the textbook example
     assert_eq!((balance.total, balance.mean_milli, balance.variation_ppm), (40, 5000, 400_000));
     assert_eq!((balance.min, balance.max, balance.max_to_mean_ppm), (2, 9, 1_800_000));
-    assert_eq!(Balance::from_loads(&[]).variation_ppm, 0);
-    assert_eq!(Balance::from_loads(&[0, 0]).max_to_mean_ppm, 0);
-    assert_eq!(Balance::from_loads(&[u64::MAX, 0]).variation_ppm, 1_000_000);
+    assert_eq!(BalanceStats::from_loads(&[]).variation_ppm, 0);
+    assert_eq!(BalanceStats::from_loads(&[0, 0]).max_to_mean_ppm, 0);
+    assert_eq!(BalanceStats::from_loads(&[u64::MAX, 0]).variation_ppm, 1_000_000);
 }
 
 #[test]
@@ -352,7 +354,7 @@ fn consistent_schemes_move_keys_minimally() {
 fn naive_algorithms_move_keys_between_old_nodes() {
     for seed in 0..60 {
         for algorithm in [Algorithm::ModN, Algorithm::Mod360, Algorithm::OffByRing] {
-            let (scheme, nodes) = (Scheme::new(algorithm), node_set(seed));
+            let (scheme, nodes) = (PlacementScheme::new(algorithm), node_set(seed));
             assert!(check_minimal_movement(scheme, &nodes, 400).is_err(), "{scheme:?} {nodes:?}");
         }
     }
@@ -362,7 +364,7 @@ fn naive_algorithms_move_keys_between_old_nodes() {
 fn replicas_are_distinct_and_the_owner_comes_first() {
     for seed in 0..60 {
         for algorithm in Algorithm::ALL {
-            let placement = Placement::new(Scheme::new(algorithm), node_set(seed));
+            let placement = Placement::new(PlacementScheme::new(algorithm), node_set(seed));
             for key in 0..100u64 {
                 let at = placement.scheme().position(&key.to_string(), key);
                 let replicas = placement.replicas(at, 3);
@@ -379,7 +381,7 @@ fn replicas_are_distinct_and_the_owner_comes_first() {
 #[test]
 fn join_moves_one_share_on_average() {
     const KEYS: u64 = 2000;
-    let mean_moved = |scheme: Scheme, nodes: usize| {
+    let mean_moved = |scheme: PlacementScheme, nodes: usize| {
         let moves = |ring| {
             let names: Vec<String> = (0..=nodes).map(|node| format!("ring{ring}-{node}")).collect();
             let before = Placement::new(scheme, names[..nodes].to_vec());
@@ -393,9 +395,9 @@ fn join_moves_one_share_on_average() {
     };
     for nodes in [3, 7, 9] {
         let ideal = KEYS / (nodes as u64 + 1);
-        let ring = mean_moved(Scheme { virtual_nodes: 50, ..Scheme::default() }, nodes);
+        let ring = mean_moved(PlacementScheme { virtual_nodes: 50, ..PlacementScheme::default() }, nodes);
         assert!(ring.abs_diff(ideal) * 100 <= 8 * ideal, "{nodes} nodes: {ring} moved, ideal {ideal}");
-        let mod_n = mean_moved(Scheme::new(Algorithm::ModN), nodes);
+        let mod_n = mean_moved(PlacementScheme::new(Algorithm::ModN), nodes);
         assert!(mod_n.abs_diff(KEYS - ideal) * 100 <= KEYS, "{nodes} nodes: {mod_n} moved under mod n");
     }
 }
@@ -404,7 +406,7 @@ fn join_moves_one_share_on_average() {
 /// over 300 rings (100 for the larger ones); the tolerance is 10% of the coefficient.
 #[test]
 fn share_variation_matches_beta_distribution() {
-    let measured_ppm = |scheme: Scheme, nodes: u64, rings: u64| {
+    let measured_ppm = |scheme: PlacementScheme, nodes: u64, rings: u64| {
         let square = |ring| {
             let names = (0..nodes).map(|node| format!("ring{ring}-{node}"));
             let shares = Placement::new(scheme, names).shares_ppb().unwrap();
@@ -412,15 +414,15 @@ fn share_variation_matches_beta_distribution() {
                 shares.iter().sum::<u64>().abs_diff(1_000_000_000) <= nodes,
                 "shares should cover the ring"
             );
-            let ppm = Balance::from_loads(&shares).variation_ppm;
+            let ppm = BalanceStats::from_loads(&shares).variation_ppm;
             ppm * ppm
         };
         ((0..rings).map(square).sum::<u64>() / rings).isqrt()
     };
     for (nodes, points, rings) in [(8, 1, 300), (8, 10, 300), (20, 5, 300), (5, 100, 100), (5, 160, 100)] {
         let scheme = match points {
-            160 => Scheme::new(Algorithm::Ketama),
-            virtual_nodes => Scheme { virtual_nodes, ..Scheme::default() },
+            160 => PlacementScheme::new(Algorithm::Ketama),
+            virtual_nodes => PlacementScheme { virtual_nodes, ..PlacementScheme::default() },
         };
         let expected_ppm = ((nodes - 1) * 1_000_000_000_000 / (nodes * u64::from(points) + 1)).isqrt();
         let ppm = measured_ppm(scheme, nodes, rings);
@@ -437,11 +439,11 @@ fn loads(placement: &Placement, keys: u32) -> Vec<u64> {
     placement.loads(&owners)
 }
 
-fn consistent_schemes() -> [Scheme; 7] {
-    let ring = |virtual_nodes| Scheme { virtual_nodes, ..Scheme::default() };
+fn consistent_schemes() -> [PlacementScheme; 7] {
+    let ring = |virtual_nodes| PlacementScheme { virtual_nodes, ..PlacementScheme::default() };
     let [ketama, jump, rendezvous] =
-        [Algorithm::Ketama, Algorithm::Jump, Algorithm::Rendezvous].map(Scheme::new);
-    [ring(1), ring(10), ring(37), ketama, jump, rendezvous, Scheme::new(Algorithm::Unmixed)]
+        [Algorithm::Ketama, Algorithm::Jump, Algorithm::Rendezvous].map(PlacementScheme::new);
+    [ring(1), ring(10), ring(37), ketama, jump, rendezvous, PlacementScheme::new(Algorithm::Unmixed)]
 }
 
 /// Returns 2 to 9 pseudo-random, unsorted node names.
@@ -452,7 +454,7 @@ fn node_set(seed: u64) -> Vec<String> {
 
 /// Checks that appending a node moves owners and three-replica sets only to that node, which also covers its
 /// removal.
-fn check_minimal_movement(scheme: Scheme, nodes: &[String], keys: u64) -> Result<(), String> {
+fn check_minimal_movement(scheme: PlacementScheme, nodes: &[String], keys: u64) -> Result<(), String> {
     let without = Placement::new(scheme, nodes.to_vec());
     let with = Placement::new(scheme, nodes.iter().cloned().chain(["newcomer".to_owned()]));
     let newcomer = nodes.len() as u32;
@@ -471,14 +473,17 @@ fn check_minimal_movement(scheme: Scheme, nodes: &[String], keys: u64) -> Result
 
 #[test]
 fn next_points_are_distinct_but_may_be_too_few() {
-    let ring = Placement::new(Scheme::new(Algorithm::Ring), ["n1", "n2", "n3"]);
+    let ring = Placement::new(PlacementScheme::new(Algorithm::Ring), ["n1", "n2", "n3"]);
     let count = |position: u64| ring.next_points(position, 2).len();
     let counts: Vec<usize> = (0..64).map(|step| count(step << 58)).collect();
     assert!(counts.contains(&1) && counts.contains(&2), "{counts:?}");
     for step in 0..64_u64 {
         assert_eq!(ring.next_points(step << 58, 1), ring.replicas(step << 58, 1));
     }
-    let modulo = Placement::new(Scheme::new(Algorithm::ModN), ["n1", "n2", "n3"]);
+    let modulo = Placement::new(PlacementScheme::new(Algorithm::ModN), ["n1", "n2", "n3"]);
     assert_eq!(modulo.next_points(4, 2), modulo.replicas(4, 2));
-    assert_eq!(Placement::new(Scheme::new(Algorithm::Ring), [""; 0]).next_points(0, 2), Vec::<u32>::new());
+    assert_eq!(
+        Placement::new(PlacementScheme::new(Algorithm::Ring), [""; 0]).next_points(0, 2),
+        Vec::<u32>::new()
+    );
 }

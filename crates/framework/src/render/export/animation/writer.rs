@@ -6,7 +6,7 @@
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_scene::SvgParts;
 
-use super::Element;
+use super::AnimatedElement;
 use crate::lab::units::{format_scaled, parse_scaled};
 
 /// The attributes that position an element or give its size. All others describe its paint.
@@ -17,7 +17,7 @@ const MAX_MOVING_FRAMES: u32 = 2;
 
 /// One SVG element, split into its parts.
 #[derive(Debug, PartialEq)]
-struct Compact<'a> {
+struct SvgElementParts<'a> {
     name: &'a str,
     geometry: Vec<(&'a str, String)>,
     /// CSS declarations.
@@ -29,15 +29,15 @@ struct Compact<'a> {
 /// Returns the SVG file for elements in paint order.
 pub(super) fn write<'a>(
     header: &SvgParts,
-    elements: impl Iterator<Item = &'a Element>,
+    elements: impl Iterator<Item = &'a AnimatedElement>,
     frames: u32,
     frame_ms: u32,
 ) -> String {
-    let mut compacts: Vec<(Compact<'_>, (u32, u32))> = Vec::new();
+    let mut compacts: Vec<(SvgElementParts<'_>, (u32, u32))> = Vec::new();
     for element in elements {
         let range = (element.first, element.end);
         let is_moving = element.end - element.first <= MAX_MOVING_FRAMES && frames > MAX_MOVING_FRAMES;
-        for compact in element.text.lines().filter_map(|line| Compact::parse(line, is_moving)) {
+        for compact in element.text.lines().filter_map(|line| SvgElementParts::parse(line, is_moving)) {
             let last = compacts.last_mut().filter(|(_, last_range)| *last_range == range);
             if !last.is_some_and(|(last, _)| last.absorb(&compact)) {
                 compacts.push((compact, range));
@@ -45,7 +45,7 @@ pub(super) fn write<'a>(
         }
     }
     let (mut paints, mut ranges, mut body) = (VecMap::new(), VecMap::new(), String::new());
-    for (Compact { name, geometry, paint, text }, range) in compacts {
+    for (SvgElementParts { name, geometry, paint, text }, range) in compacts {
         let counts = (paints.len(), ranges.len());
         let paint = paints.entry(paint).or_insert_with(|| class_name(counts.0).to_ascii_uppercase());
         let range = ranges.entry(range).or_insert_with(|| class_name(counts.1));
@@ -92,7 +92,7 @@ fn class_name(index: usize) -> String {
     if index < 26 { letter.to_string() } else { format!("{}{letter}", class_name(index / 26 - 1)) }
 }
 
-impl<'a> Compact<'a> {
+impl<'a> SvgElementParts<'a> {
     /// Splits one line that [`faultscope_scene::svg_parts`] wrote. Its values and text are escaped, so they contain
     /// no quotes or angle brackets.
     fn parse(line: &'a str, is_moving: bool) -> Option<Self> {
@@ -174,7 +174,7 @@ mod tests {
             r##"<line x1="1.26" y1="2" x2="3" y2="4" fill="none" stroke="#000" data-subject="node-1"/>"##;
         let text = r##"<text x="1.26" y="2" font-size="12" fill="#111">a &lt; b</text>"##;
         let elements = [(text, 0, 8), (line, 2, 3), (line, 2, 3), (line, 0, 4)]
-            .map(|(text, first, end)| Element { text: text.to_owned(), first, end, next: None });
+            .map(|(text, first, end)| AnimatedElement { text: text.to_owned(), first, end, next: None });
         let header = SvgParts { header: String::new(), background: String::new(), marks: Vec::new() };
         let svg = write(&header, elements.iter(), 8, 100);
         for expected in [

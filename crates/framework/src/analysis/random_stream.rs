@@ -5,13 +5,13 @@ use std::ops::Range;
 use faultscope_sim::KeyedRandom;
 
 /// The random stream of one seed and purpose.
-pub(super) struct Draws {
+pub(super) struct RandomStream {
     seed: u64,
     purpose: &'static str,
     count: u64,
 }
 
-impl Draws {
+impl RandomStream {
     pub(super) const fn new(seed: u64, purpose: &'static str) -> Self {
         Self { seed, purpose, count: 0 }
     }

@@ -3,14 +3,14 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_protocol::coordination::{Change, Note as ServiceNote};
+use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::{Election, Message, Note};
 
 use super::{Step, World};
 
 /// The progress of one id around the ring.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Trail {
+pub(super) struct IdProgress {
     /// The node that owns the id.
     pub(super) origin: NodeId,
     pub(super) id: u32,
@@ -31,7 +31,7 @@ pub(super) struct History {
     /// The number of `COORDINATOR` or `ELECTED` messages sent in that epoch.
     pub(super) announcements: u32,
     /// The ids sent around the ring in that epoch, at most one per node.
-    pub(super) trails: Vec<Trail>,
+    pub(super) trails: Vec<IdProgress>,
     /// The random number that each node last drew, which a crashed node has forgotten.
     pub(super) numbers: VecMap<NodeId, u32>,
     /// The last deleted znode that was being watched.
@@ -54,9 +54,14 @@ impl History {
             Note::Drew { number } => _ = self.numbers.insert(node, number),
             Note::StartedRing { epoch, id } if self.enter(epoch) => {
                 self.trails.retain(|trail| trail.origin != node);
-                self.trails.push(Trail { origin: node, id, hops: 0, is_discarded: false });
+                self.trails.push(IdProgress { origin: node, id, hops: 0, is_discarded: false });
             }
-            Note::Service(ServiceNote::WatchFired { client, ref path, change: Change::Deleted, .. }) => {
+            Note::Service(ServiceNote::WatchFired {
+                client,
+                ref path,
+                change: WatchedChange::Deleted,
+                ..
+            }) => {
                 if *path != self.deleted_path {
                     (self.deleted_path, self.woken) = (path.clone(), VecSet::new());
                 }

@@ -7,7 +7,7 @@ use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use serde::{Serialize, Serializer};
 
 use super::count_u32;
-use super::message::{Accepted, Ballot, Change, Decision, TransactionId};
+use super::message::{Accepted, AccountChange, Ballot, Decision, TransactionId};
 
 /// The state that survives a crash, by role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -234,7 +234,7 @@ pub enum ParticipantRecord {
         /// All participants; empty in plain 2PC.
         participants: VecSet<NodeId>,
         /// The changes to apply on COMMIT. Their accounts stay locked until the decision.
-        changes: Vec<Change>,
+        changes: Vec<AccountChange>,
     },
     /// 3PC: all participants voted YES; forced before ACK is sent.
     PreCommitted {

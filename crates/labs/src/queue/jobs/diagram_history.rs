@@ -6,7 +6,7 @@ use faultscope_protocol::queue::jobs::{Message, Note, Rule, WorkQueueNode};
 use faultscope_sim::{History, StepKind};
 
 use super::{Step, World, queued_messages};
-use crate::queue::history::push_bounded;
+use crate::queue::diagram_history::push_bounded;
 
 /// The length of each list.
 const MAX_ENTRIES: usize = 48;

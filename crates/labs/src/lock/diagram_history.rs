@@ -26,7 +26,7 @@ pub(super) enum SpanKind {
 
 /// An interval on the diagram's timeline.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Span {
+pub(super) struct TimelineInterval {
     pub(super) kind: SpanKind,
     pub(super) client: NodeId,
     pub(super) token: Option<u64>,
@@ -38,8 +38,8 @@ pub(super) struct Span {
 /// Recent spans and the counter's last rejection.
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
-    finished: VecDeque<Span>,
-    open: Vec<Span>,
+    finished: VecDeque<TimelineInterval>,
+    open: Vec<TimelineInterval>,
     /// The start of the first span, in microseconds.
     pub(super) first_us: Option<u64>,
     /// The version of the coordination service's state from which the open grants were derived.
@@ -50,7 +50,7 @@ pub(super) struct History {
 
 impl History {
     /// Returns the recent spans of one kind.
-    pub(super) fn spans(&self, kind: SpanKind) -> impl Iterator<Item = &Span> + Clone {
+    pub(super) fn spans(&self, kind: SpanKind) -> impl Iterator<Item = &TimelineInterval> + Clone {
         self.finished.iter().chain(&self.open).filter(move |span| span.kind == kind)
     }
 
@@ -62,7 +62,7 @@ impl History {
         current: &[(NodeId, Option<u64>)],
         at_us: u64,
     ) {
-        let has_ended = |span: &Span| {
+        let has_ended = |span: &TimelineInterval| {
             span.kind == kind
                 && client.is_none_or(|client| client == span.client)
                 && !current.contains(&(span.client, span.token))
@@ -71,13 +71,13 @@ impl History {
             if self.finished.len() == MAX_FINISHED_SPANS {
                 self.finished.pop_front();
             }
-            self.finished.push_back(Span { until_us: at_us, ..*span });
+            self.finished.push_back(TimelineInterval { until_us: at_us, ..*span });
         }
         self.open.retain(|span| !has_ended(span));
         for &(client, token) in current {
             if !self.open.iter().any(|span| span.kind == kind && span.client == client) {
                 self.first_us.get_or_insert(at_us);
-                self.open.push(Span { kind, client, token, from_us: at_us, until_us: u64::MAX });
+                self.open.push(TimelineInterval { kind, client, token, from_us: at_us, until_us: u64::MAX });
             }
         }
     }

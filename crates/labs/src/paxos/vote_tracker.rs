@@ -8,21 +8,21 @@ use faultscope_core::collections::PersistentMap;
 /// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
 /// are cloned into every snapshot.
 #[derive(Clone, Hash)]
-pub(super) struct Votes<V: Ord, C> {
+pub(super) struct VoteTracker<V: Ord, C> {
     /// The acceptors of each vote, as a bit set indexed by node number.
     votes: PersistentMap<(u64, V), u64>,
     /// The first value chosen in each instance.
     chosen: PersistentMap<u64, C>,
 }
 
-impl<V: Ord, C> Default for Votes<V, C> {
+impl<V: Ord, C> Default for VoteTracker<V, C> {
     fn default() -> Self {
         Self { votes: PersistentMap::new(), chosen: PersistentMap::new() }
     }
 }
 
 /// A vote that has a majority as of the current step.
-pub(super) struct Choice<V, C> {
+pub(super) struct ChosenVote<V, C> {
     /// The instance or log slot.
     pub(super) instance: u64,
     /// The vote that has the majority.
@@ -31,7 +31,7 @@ pub(super) struct Choice<V, C> {
     pub(super) previous: Option<C>,
 }
 
-impl<V: Ord + Copy, C: Copy + PartialEq> Votes<V, C> {
+impl<V: Ord + Copy, C: Copy + PartialEq> VoteTracker<V, C> {
     /// Returns the first value chosen in an instance.
     pub(super) fn chosen(&self, instance: u64) -> Option<C> {
         self.chosen.get(&instance).copied()
@@ -44,7 +44,7 @@ impl<V: Ord + Copy, C: Copy + PartialEq> Votes<V, C> {
         votes: impl Iterator<Item = (u64, V, C)>,
         acceptor: NodeId,
         is_majority: impl Fn(usize) -> bool,
-    ) -> Option<Choice<V, C>> {
+    ) -> Option<ChosenVote<V, C>> {
         let mut choice = None;
         for (instance, vote, value) in votes {
             let previous = self.votes.get(&(instance, vote)).copied().unwrap_or(0);
@@ -61,7 +61,7 @@ impl<V: Ord + Copy, C: Copy + PartialEq> Votes<V, C> {
                 self.chosen.insert(instance, value);
             }
             if choice.is_none() || previous.is_some_and(|previous| previous != value) {
-                choice = Some(Choice { instance, vote, previous });
+                choice = Some(ChosenVote { instance, vote, previous });
             }
         }
         choice

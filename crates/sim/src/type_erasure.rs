@@ -33,24 +33,24 @@ impl Debug for Payload {
 
 impl Payload {
     fn message<M: Message>(body: M) -> Self {
-        Self(Arc::new(Tagged(body, PhantomData::<AsMessage>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<AsMessage>)))
     }
 
     /// Wraps a command.
     pub fn command<C: Command>(body: C) -> Self {
-        Self(Arc::new(Tagged(body, PhantomData::<AsCommand>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<AsCommand>)))
     }
 
     fn reply<R: Reply>(body: R) -> Self {
-        Self(Arc::new(Tagged(body, PhantomData::<AsReply>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<AsReply>)))
     }
 
     fn note<N: Note>(body: N) -> Self {
-        Self(Arc::new(Tagged(body, PhantomData::<AsNote>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<AsNote>)))
     }
 
     fn stable<S: PlainData>(body: S) -> Self {
-        Self(Arc::new(Tagged(body, PhantomData::<AsStable>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<AsStable>)))
     }
 
     /// Downcasts the value to `T`.
@@ -115,7 +115,7 @@ impl Payload {
 }
 
 #[derive(Default)]
-struct Metadata {
+struct PayloadMetadata {
     name: &'static str,
     is_reply: bool,
     is_decision: bool,
@@ -126,14 +126,14 @@ struct Metadata {
 
 trait ErasedValue: Send + Sync {
     fn as_any(&self) -> &dyn Any;
-    fn metadata(&self) -> Metadata;
+    fn metadata(&self) -> PayloadMetadata;
     fn value(&self) -> Value;
     fn symmetry_json(&self) -> Value;
     fn hash_into(&self, hasher: &mut StableHasher);
 }
 
 /// A value tagged with its payload kind.
-struct Tagged<T, K>(T, PhantomData<K>);
+struct TaggedValue<T, K>(T, PhantomData<K>);
 
 struct AsMessage;
 struct AsCommand;
@@ -142,7 +142,7 @@ struct AsNote;
 struct AsStable;
 
 trait PayloadKind<T: PlainData>: Send + Sync + 'static {
-    fn metadata(value: &T) -> Metadata;
+    fn metadata(value: &T) -> PayloadMetadata;
 
     fn value(value: &T) -> Value {
         to_json(value)
@@ -150,44 +150,44 @@ trait PayloadKind<T: PlainData>: Send + Sync + 'static {
 }
 
 impl<T: Message> PayloadKind<T> for AsMessage {
-    fn metadata(value: &T) -> Metadata {
-        Metadata { name: value.name(), is_reply: value.is_reply(), ..Metadata::default() }
+    fn metadata(value: &T) -> PayloadMetadata {
+        PayloadMetadata { name: value.name(), is_reply: value.is_reply(), ..PayloadMetadata::default() }
     }
 }
 
 impl<T: Command> PayloadKind<T> for AsCommand {
-    fn metadata(value: &T) -> Metadata {
-        Metadata { name: value.name(), ..Metadata::default() }
+    fn metadata(value: &T) -> PayloadMetadata {
+        PayloadMetadata { name: value.name(), ..PayloadMetadata::default() }
     }
 }
 
 impl<T: Reply> PayloadKind<T> for AsReply {
-    fn metadata(value: &T) -> Metadata {
+    fn metadata(value: &T) -> PayloadMetadata {
         let outcome = value.outcome();
         let name = match outcome {
             Outcome::Ok => "ok",
             Outcome::Fail => "fail",
             Outcome::Info => "info",
         };
-        Metadata { name, outcome: Some(outcome), ..Metadata::default() }
+        PayloadMetadata { name, outcome: Some(outcome), ..PayloadMetadata::default() }
     }
 }
 
 impl<T: Note> PayloadKind<T> for AsNote {
-    fn metadata(value: &T) -> Metadata {
-        Metadata {
+    fn metadata(value: &T) -> PayloadMetadata {
+        PayloadMetadata {
             name: value.name(),
             rules: value.rules(),
             is_decision: value.is_decision(),
             skips_fingerprint: value.is_unhashed(),
-            ..Metadata::default()
+            ..PayloadMetadata::default()
         }
     }
 }
 
 impl<T: PlainData> PayloadKind<T> for AsStable {
-    fn metadata(_: &T) -> Metadata {
-        Metadata { name: "stable", ..Metadata::default() }
+    fn metadata(_: &T) -> PayloadMetadata {
+        PayloadMetadata { name: "stable", ..PayloadMetadata::default() }
     }
 
     // Labs render stable state themselves; it is never shown raw.
@@ -196,11 +196,11 @@ impl<T: PlainData> PayloadKind<T> for AsStable {
     }
 }
 
-impl<T: PlainData, K: PayloadKind<T>> ErasedValue for Tagged<T, K> {
+impl<T: PlainData, K: PayloadKind<T>> ErasedValue for TaggedValue<T, K> {
     fn as_any(&self) -> &dyn Any {
         &self.0
     }
-    fn metadata(&self) -> Metadata {
+    fn metadata(&self) -> PayloadMetadata {
         K::metadata(&self.0)
     }
     fn value(&self) -> Value {

@@ -3,8 +3,8 @@
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, Job, MONITOR, Monitor,
-    Params, Phase, Replica, Rule,
+    BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, MONITOR, Monitor, Params,
+    Replica, ReplicaPhase, Rule, ServiceVersion,
 };
 
 use super::{Node, strings};
@@ -21,7 +21,7 @@ pub(super) fn name(node: Node<'_>) -> LocalizedText {
 }
 
 /// Returns the job of a host, which keeps it on disk while it is down.
-pub(super) fn job(node: Node<'_>) -> Option<Job> {
+pub(super) fn job(node: Node<'_>) -> Option<ServiceVersion> {
     match node.machine() {
         Some(IncidentNode::Host(host)) => host.replica.map(|replica| replica.job),
         _ => node.durable()?.job,
@@ -88,10 +88,10 @@ fn host_status(host: &Host, lang: Lang) -> (String, Severity) {
         }
         (_, None) => return (String::new(), Severity::Normal),
         _ if host.hangs => (strings::HUNG, Severity::Danger),
-        (_, Some(Replica { phase: Phase::Waiting, crashes, .. })) => {
+        (_, Some(Replica { phase: ReplicaPhase::Waiting, crashes, .. })) => {
             return (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger);
         }
-        (_, Some(Replica { phase: Phase::Starting, .. })) => (strings::STARTING, Severity::Warn),
+        (_, Some(Replica { phase: ReplicaPhase::Starting, .. })) => (strings::STARTING, Severity::Warn),
         _ => (strings::READY, Severity::Normal),
     };
     (text.get(lang).to_owned(), severity)

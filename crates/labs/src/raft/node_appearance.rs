@@ -1,11 +1,11 @@
 //! The appearance and inspector state of Raft nodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::raft::{
-    Client, Entry, Log, Members, Op, Params, Raft, ReadMode, Role, Rule, Server, Stable, key_name,
+    Client, Entry, Log, LogOperation, MemberSet, Params, Raft, ReadMode, Role, Rule, Server, Stable, key_name,
 };
 use serde_json::{Map, Value, json};
 
@@ -13,18 +13,20 @@ use super::strings::{self, format_command, format_op};
 use super::{Node, World};
 
 /// Formats a set of servers, such as `n1,n2,n3`.
-pub(super) fn format_members(members: Members) -> String {
+pub(super) fn format_members(members: MemberSet) -> String {
     let names: Vec<String> = members.iter().map(|server| server.to_string()).collect();
     names.join(",")
 }
 
 /// Formats an operation compactly, showing a configuration by its size and a read in words.
-pub(super) fn format_op_short(op: &Op) -> String {
+pub(super) fn format_op_short(op: &LogOperation) -> String {
     match op {
-        Op::Config { members, outgoing, .. } if outgoing.is_empty() => format!("C{}", members.len()),
-        Op::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
-        Op::Noop => "no-op".to_owned(),
-        Op::Read { key, .. } => format!("read {}", key_name(*key)),
+        LogOperation::Config { members, outgoing, .. } if outgoing.is_empty() => {
+            format!("C{}", members.len())
+        }
+        LogOperation::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
+        LogOperation::Noop => "no-op".to_owned(),
+        LogOperation::Read { key, .. } => format!("read {}", key_name(*key)),
         other => format_op(other),
     }
 }
@@ -261,7 +263,7 @@ fn server_appearance(world: World<'_>, node: Node<'_>, server: &Server, lang: La
 
 /// Returns the voters according to the highest-term leader or, without a leader, the latest configuration on
 /// any server. Returns `None` if membership is fixed.
-pub(super) fn members(world: World<'_>) -> Option<Members> {
+pub(super) fn members(world: World<'_>) -> Option<MemberSet> {
     let is_dynamic = |node: Node<'_>| node.params().is_some_and(Params::allows_membership_changes);
     let servers = world.servers().filter(|node| is_dynamic(*node));
     let states = servers.filter_map(|node| node.machine()?.as_server());
@@ -311,10 +313,10 @@ fn visible_indexes(log: &Log) -> impl Iterator<Item = u64> {
     hidden_entry_count(log) as u64 + 1..=log.last_index()
 }
 
-fn cells(log: &Log, commit_index: u64) -> Vec<Cell> {
+fn cells(log: &Log, commit_index: u64) -> Vec<LogCell> {
     visible_indexes(log)
         .filter_map(|index| Some((index, log.get(index)?)))
-        .map(|(index, entry)| Cell {
+        .map(|(index, entry)| LogCell {
             label: format_op_short(&entry.op),
             epoch: entry.term,
             is_tentative: index > commit_index,

@@ -3,9 +3,9 @@
 //! It differs from libketama in what it hashes. A server's points derive from its name, or else from its
 //! address, omitting port 11211. Keys use the configured hash (`fnv1a_64` by default), truncated to 32 bits.
 
-use faultscope_framework::lab::tool::unknown_name_message;
+use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_protocol::ring::placement::{
-    Algorithm, FNV_64, KETAMA_DIGESTS, Placement, Scheme, crc32, crc32_short, fnv,
+    Algorithm, FNV_64, KETAMA_DIGESTS, Placement, PlacementScheme, crc32, crc32_short, fnv,
 };
 use yaml_rust2::{Yaml, YamlLoader};
 
@@ -20,7 +20,7 @@ const HASHES: [(&str, KeyHash); 7] = [
     ("fnv1_64", |key| fnv(key, FNV_64, false)),
     ("fnv1a_32", |key| fnv(key, FNV_32, true)),
     ("fnv1_32", |key| fnv(key, FNV_32, false)),
-    ("md5", |key| Scheme::new(Algorithm::Ketama).position(key, 0) as u32),
+    ("md5", |key| PlacementScheme::new(Algorithm::Ketama).position(key, 0) as u32),
     ("crc32", crc32_short),
     ("crc32a", crc32),
 ];

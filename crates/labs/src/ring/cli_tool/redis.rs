@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::tool::ToolError;
-use faultscope_protocol::ring::placement::{Algorithm, Placement, SLOTS, Scheme};
+use faultscope_framework::lab::cli_tool::ToolError;
+use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, SLOTS};
 
 use super::InputLine;
 
@@ -45,7 +45,8 @@ pub(super) fn parse_slot_table(path: &str, lines: &[InputLine<'_>]) -> Result<Pl
     if let Some(slot) = owners.iter().position(Option::is_none) {
         return Err(ToolError::Input(format!("{path}: no master owns slot {slot}")));
     }
-    Ok(Placement::new(Scheme::new(Algorithm::Slots), names).with_slot_owners(owners.into_iter().flatten()))
+    Ok(Placement::new(PlacementScheme::new(Algorithm::Slots), names)
+        .with_slot_owners(owners.into_iter().flatten()))
 }
 
 fn parse_slots(field: &str) -> Option<RangeInclusive<usize>> {

@@ -23,7 +23,7 @@ const MAX_FAULTS: usize = 8;
 
 /// The clients' and balancers' activity in one interval.
 #[derive(Clone, Copy, Default)]
-struct Interval {
+struct IntervalCounts {
     index: u64,
     requests: u32,
     successes: u32,
@@ -35,7 +35,7 @@ struct Interval {
 
 /// The series of the charts, as `(time in microseconds, value)`.
 #[derive(Default)]
-pub(super) struct Traffic {
+pub(super) struct TrafficSeries {
     pub(super) requests_per_s: Vec<(u64, u64)>,
     pub(super) successes_per_s: Vec<(u64, u64)>,
     pub(super) retries_per_s: Vec<(u64, u64)>,
@@ -46,7 +46,7 @@ pub(super) struct Traffic {
 #[derive(Clone, Default)]
 pub(super) struct BalanceHistory {
     /// The intervals with any activity.
-    intervals: Vec<Interval>,
+    intervals: Vec<IntervalCounts>,
     /// The outstanding requests being timed, as `(client, number, time sent in microseconds)`.
     timed: Vec<(NodeId, u64, u64)>,
     /// The earliest time at which another request may be timed, in microseconds.
@@ -80,13 +80,13 @@ impl BalanceHistory {
     }
 
     /// Returns moving averages at the end of each interval that has ended by `now_us`.
-    pub(super) fn traffic(&self, now_us: u64) -> Traffic {
-        let mut traffic = Traffic::default();
+    pub(super) fn traffic(&self, now_us: u64) -> TrafficSeries {
+        let mut traffic = TrafficSeries::default();
         for end in now_us.saturating_sub(MAX_SPAN_US) / INTERVAL_US + 1..=now_us / INTERVAL_US {
             let start = end.saturating_sub(AVERAGED_INTERVALS);
             let first = self.intervals.partition_point(|interval| interval.index < start);
             let window = self.intervals.iter().skip(first).take_while(|interval| interval.index < end);
-            let sum = |value: fn(&Interval) -> u64| window.clone().map(value).sum::<u64>();
+            let sum = |value: fn(&IntervalCounts) -> u64| window.clone().map(value).sum::<u64>();
             let at_us = end * INTERVAL_US;
             let rate = |count: u64| (at_us, count * (1_000_000 / INTERVAL_US) / (end - start));
             traffic.requests_per_s.push(rate(sum(|it| it.requests.into())));
@@ -98,11 +98,11 @@ impl BalanceHistory {
         traffic
     }
 
-    fn update_interval(&mut self, at_us: u64, update: &dyn Fn(&mut Interval)) {
+    fn update_interval(&mut self, at_us: u64, update: &dyn Fn(&mut IntervalCounts)) {
         let index = at_us / INTERVAL_US;
         if self.intervals.last().is_none_or(|last| last.index != index) {
             let limit = (MAX_SPAN_US / INTERVAL_US + AVERAGED_INTERVALS + 1) as usize;
-            push_bounded(&mut self.intervals, Interval { index, ..Interval::default() }, limit);
+            push_bounded(&mut self.intervals, IntervalCounts { index, ..IntervalCounts::default() }, limit);
         }
         self.intervals.last_mut().into_iter().for_each(update);
     }

@@ -72,13 +72,13 @@ const CHUNK_LEN: usize = 4_096;
 
 /// The entries of all steps, in order.
 #[derive(Clone, Default)]
-pub(crate) struct Index {
+pub(crate) struct StepIndex {
     chunks: Vec<Arc<[IndexEntry]>>,
     /// The entries after the last full chunk; always fewer than [`CHUNK_LEN`].
     tail: Vec<IndexEntry>,
 }
 
-impl Index {
+impl StepIndex {
     pub(crate) fn push(&mut self, entry: IndexEntry) {
         self.tail.push(entry);
         if self.tail.len() == CHUNK_LEN {
@@ -103,20 +103,20 @@ impl Index {
         Self { chunks: self.chunks[..full_chunks].to_vec(), tail }
     }
 
-    pub(crate) fn entries(&self) -> Entries<'_> {
-        Entries { index: self, start: 0, end: self.len() }
+    pub(crate) fn entries(&self) -> StepEntries<'_> {
+        StepEntries { index: self, start: 0, end: self.len() }
     }
 }
 
 /// A slice-like view of consecutive index entries.
 #[derive(Clone, Copy)]
-pub struct Entries<'a> {
-    index: &'a Index,
+pub struct StepEntries<'a> {
+    index: &'a StepIndex,
     start: usize,
     end: usize,
 }
 
-impl<'a> Entries<'a> {
+impl<'a> StepEntries<'a> {
     /// Returns the number of entries.
     pub fn len(self) -> usize {
         self.end - self.start
@@ -170,7 +170,7 @@ impl<'a> Entries<'a> {
     }
 }
 
-impl std::ops::Index<usize> for Entries<'_> {
+impl std::ops::Index<usize> for StepEntries<'_> {
     type Output = IndexEntry;
 
     /// Returns the entry at a position.
@@ -198,7 +198,7 @@ mod tests {
         let lengths = [0, 1, CHUNK_LEN - 1, CHUNK_LEN, CHUNK_LEN + 1, 3 * CHUNK_LEN, 3 * CHUNK_LEN + 50];
         for length in lengths {
             let list: Vec<IndexEntry> = (0..length as u64).map(entry).collect();
-            let mut index = Index::default();
+            let mut index = StepIndex::default();
             list.iter().for_each(|entry| index.push(*entry));
             assert_eq!((index.len(), index.is_empty()), (length, length == 0));
             let entries = index.entries();
@@ -224,7 +224,7 @@ mod tests {
 
     #[test]
     fn branch_shares_full_chunks() {
-        let mut index = Index::default();
+        let mut index = StepIndex::default();
         (0..3 * CHUNK_LEN as u64 + 9).for_each(|number| index.push(entry(number)));
         let mut branch = index.prefix(2 * CHUNK_LEN + 5);
         branch.push(entry(0));

@@ -12,7 +12,7 @@ use super::{Step, World};
 
 /// A client's latest operation, which the client itself discards on completion.
 #[derive(Clone)]
-pub(super) struct Request {
+pub(super) struct LatestOperation {
     pub(super) operation: Operation,
     /// The acknowledged versions of the key when the operation began.
     pub(super) acknowledged: Records,
@@ -35,7 +35,7 @@ pub(super) struct QuorumSet {
 
 /// An anti-entropy round between two replicas.
 #[derive(Clone)]
-pub(super) struct Comparison {
+pub(super) struct AntiEntropyRound {
     /// The replica that started the round, and its peer.
     pub(super) pair: [NodeId; 2],
     /// Whether the hashes matched, for each subtree compared so far.
@@ -47,14 +47,14 @@ pub(super) struct Comparison {
 /// The operations and comparisons that the nodes no longer hold.
 #[derive(Clone, Default)]
 pub(super) struct QuorumHistory {
-    pub(super) requests: VecMap<NodeId, Request>,
+    pub(super) requests: VecMap<NodeId, LatestOperation>,
     /// The newest acknowledged versions of each key.
     acknowledged: VecMap<u8, Records>,
     /// The quorum of the latest write.
     pub(super) write: Option<QuorumSet>,
     /// The quorum of the latest read, unless a write has begun since.
     pub(super) read: Option<QuorumSet>,
-    pub(super) comparison: Option<Comparison>,
+    pub(super) comparison: Option<AntiEntropyRound>,
 }
 
 impl QuorumHistory {
@@ -77,7 +77,7 @@ impl QuorumHistory {
         let is_new = |call: &&Operation| self.requests.get(&id).is_none_or(|old| old.operation.op != call.op);
         if let Some(call) = call.filter(is_new) {
             let acknowledged = self.acknowledged.get(&call.command.key()).cloned().unwrap_or_default();
-            let request = Request {
+            let request = LatestOperation {
                 operation: call.clone(),
                 acknowledged,
                 is_closed: false,
@@ -104,7 +104,7 @@ impl QuorumHistory {
         for sent in step.sent() {
             if matches!(sent.body, Message::Hash { branch: Subtree::ROOT, .. }) {
                 let (matches, repaired) = (VecMap::new(), VecSet::new());
-                self.comparison = Some(Comparison { pair: [id, sent.to], matches, repaired });
+                self.comparison = Some(AntiEntropyRound { pair: [id, sent.to], matches, repaired });
             }
         }
         let Some(comparison) = self.comparison.as_mut().filter(|round| round.pair.contains(&id)) else {
@@ -126,7 +126,7 @@ impl QuorumHistory {
     }
 }
 
-impl Request {
+impl LatestOperation {
     /// Follows the client's operation through a step, and returns whether a response counted towards it.
     fn record_response(&mut self, call: Option<&Operation>, step: Step<'_>) -> bool {
         let operation = &mut self.operation;

@@ -13,9 +13,9 @@ mod redis;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 
-use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError, unknown_name_message};
 use faultscope_protocol::ring::placement::{
-    Algorithm, Balance, KETAMA_DIGESTS, Moved, Placement, Scheme, moved,
+    Algorithm, BalanceStats, KETAMA_DIGESTS, MovedKey, Placement, PlacementScheme, moved,
 };
 use serde_json::{Map, Value, json};
 
@@ -71,7 +71,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     }
 }
 
-fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
+fn parse_scheme(arguments: &Arguments) -> Result<PlacementScheme, ToolError> {
     let name = arguments.required("--algo")?;
     let known: Vec<&str> = Algorithm::ALL.iter().map(|algorithm| algorithm.name()).collect();
     let algorithm = Algorithm::from_name(name)
@@ -82,7 +82,8 @@ fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
             "{option} has no effect with --algo {name}; use it with --algo {owner}"
         )))
     };
-    let mut scheme = Scheme { hashed_keys: arguments.has("--hashed"), ..Scheme::new(algorithm) };
+    let mut scheme =
+        PlacementScheme { hashed_keys: arguments.has("--hashed"), ..PlacementScheme::new(algorithm) };
     if scheme.hashed_keys && algorithm != Algorithm::ModN {
         return inapplicable("--hashed", Algorithm::ModN);
     }
@@ -90,7 +91,7 @@ fn parse_scheme(arguments: &Arguments) -> Result<Scheme, ToolError> {
         if !algorithm.has_virtual_nodes() {
             return inapplicable("--virtual-nodes", Algorithm::Ring);
         }
-        let max = Scheme::MAX_VIRTUAL_NODES;
+        let max = PlacementScheme::MAX_VIRTUAL_NODES;
         let count = text.parse().ok().filter(|count| (1..=max).contains(count));
         let invalid = || ToolError::Input(format!("--virtual-nodes {text}: expected 1..{max}"));
         scheme.virtual_nodes = count.ok_or_else(invalid)?;
@@ -193,7 +194,7 @@ fn read_keys(path: &str, read: &mut ReadFile<'_>) -> Result<Vec<String>, ToolErr
 }
 
 /// Parses a node list or a Redis slot table, ignoring `#` comments.
-fn parse_cluster(scheme: Scheme, path: &str, text: &str) -> Result<Cluster, ToolError> {
+fn parse_cluster(scheme: PlacementScheme, path: &str, text: &str) -> Result<Cluster, ToolError> {
     let mut lines = input_lines(path, text)?;
     lines.retain(|line| !line.text.starts_with('#'));
     let has_slot_table = lines.first().is_some_and(|line| redis::is_node_line(line.text));
@@ -210,7 +211,11 @@ fn parse_cluster(scheme: Scheme, path: &str, text: &str) -> Result<Cluster, Tool
 }
 
 /// Parses a node list in libketama's format: a name and an optional weight per line.
-fn parse_node_list(scheme: Scheme, path: &str, lines: &[InputLine<'_>]) -> Result<Placement, ToolError> {
+fn parse_node_list(
+    scheme: PlacementScheme,
+    path: &str,
+    lines: &[InputLine<'_>],
+) -> Result<Placement, ToolError> {
     let mut nodes: Vec<(String, Option<u32>)> = Vec::new();
     for line in lines {
         let (name, weight) = parse_node(line)?;
@@ -310,7 +315,7 @@ fn write_json(before: &Owners<'_>, after: Option<&Owners<'_>>, out: &mut dyn Wri
     if let Some(after) = after {
         let changes: Map<String, Value> = moved(before, after)
             .into_iter()
-            .map(|Moved { key, from, to }| (key.to_owned(), json!({"from": from, "to": to})))
+            .map(|MovedKey { key, from, to }| (key.to_owned(), json!({"from": from, "to": to})))
             .collect();
         output.insert("then".into(), owners(after));
         output.insert("moved".into(), changes.into());
@@ -334,7 +339,7 @@ fn write_text(
     for (node, load) in placement.nodes().iter().zip(&loads) {
         writeln!(out, "# {node}: {load} keys")?;
     }
-    let balance = Balance::from_loads(&loads);
+    let balance = BalanceStats::from_loads(&loads);
     writeln!(
         out,
         "# max/mean load {}.{:03}, coefficient of variation {}.{:03}",

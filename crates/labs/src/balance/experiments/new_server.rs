@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::experiment::{
-    Experiment, Measure, ProductPreset, ReportedStatistic, Sample, Series, Statistic,
+    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
@@ -20,14 +20,14 @@ pub(in crate::balance) static NEWCOMER: Experiment =
 
 const SERVICE_S: f64 = 2.0;
 
-fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
+fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let rate = settings.number(setting::RATE);
     let measured = |value: f64| {
         (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, words::HAPROXY))
     };
-    let series = |name: &str, statistics: Vec<ReportedStatistic>, product| Series {
+    let series = |name: &str, statistics: Vec<ReportedStatistic>, product| TrialSeries {
         name: name.to_owned(),
-        measure: Measure::Count,
+        measure: SampleUnit::Count,
         statistics: if statistics.is_empty() {
             vec![ReportedStatistic::new(Statistic::MEDIAN)]
         } else {
@@ -46,7 +46,7 @@ fn build_series(settings: &Settings) -> Result<Vec<Series>, LocalizedText> {
 }
 
 /// Runs one trial. The server is down from the start, so one check marks it down and two mark it up again.
-fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> Sample {
+fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> TrialSample {
     let newcomer = NodeId::server(4);
     let restart_us = 3_000_000 + KeyedRandom::new(seed, "back", 0, 0).in_range(&(0..1_000_000));
     let actions = vec![
@@ -69,7 +69,7 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> Sample {
             }
         },
     );
-    Sample::Value(longest.into())
+    TrialSample::Value(longest.into())
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_protocol::recovery::{Bank, Branch, Message};
+use faultscope_protocol::recovery::{Bank, BankBranch, Message};
 use faultscope_sim::{History, StepKind};
 
 use super::{Step, World, state};
@@ -126,7 +126,7 @@ impl Timelines {
         self.front
     }
 
-    fn record_rollback(&mut self, id: NodeId, branch: &Branch) {
+    fn record_rollback(&mut self, id: NodeId, branch: &BankBranch) {
         let incarnation = branch.saved.incarnation;
         if std::mem::replace(&mut self.timelines.entry(id).or_default().incarnation, incarnation)
             >= incarnation
@@ -141,7 +141,7 @@ impl Timelines {
     }
 
     /// Marks the transfers that a branch's account no longer includes.
-    fn record_undone(&mut self, id: NodeId, branch: &Branch) {
+    fn record_undone(&mut self, id: NodeId, branch: &BankBranch) {
         for mark in &mut self.transfers {
             mark.is_sent &= mark.from != id || branch.account.link(mark.to).sent >= mark.total;
             mark.is_received &= mark.to != id || branch.account.link(mark.from).received >= mark.total;
@@ -153,7 +153,7 @@ impl Timelines {
         }
     }
 
-    fn record_received(&mut self, id: NodeId, branch: &Branch, message: &Message) {
+    fn record_received(&mut self, id: NodeId, branch: &BankBranch, message: &Message) {
         let (Message::Money { life, .. } | Message::Marker { life, .. }) = *message else { return };
         let has_arrived = |mark: &TransferMark| {
             let is_included = mark.to == id && branch.account.link(mark.from).received >= mark.total;
@@ -171,7 +171,7 @@ impl Timelines {
         }
     }
 
-    fn record_checkpoints(&mut self, id: NodeId, branch: &Branch) {
+    fn record_checkpoints(&mut self, id: NodeId, branch: &BankBranch) {
         let line = branch.saved.recovery_line;
         let stored = || {
             branch

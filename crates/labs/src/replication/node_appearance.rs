@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::replication::{Client, Log, Manager, Replication, Server};
 
@@ -21,14 +21,14 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
 
 /// Renders the tail of a log and the epoch colour.
 fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
-    let mut newest: Vec<(u64, Cell)> = (log.iter().rev().take(MAX_VISIBLE_CELLS))
+    let mut newest: Vec<(u64, LogCell)> = (log.iter().rev().take(MAX_VISIBLE_CELLS))
         .map(|(lsn, record)| {
             let label = state::record_label(record);
-            (lsn, Cell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
+            (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
         })
         .collect();
     newest.reverse();
-    let (lsns, cells): (Vec<u64>, Vec<Cell>) = newest.into_iter().unzip();
+    let (lsns, cells): (Vec<u64>, Vec<LogCell>) = newest.into_iter().unzip();
     NodeAppearance {
         epoch: epoch.into(),
         epoch_label: format_epoch(epoch),

@@ -11,11 +11,11 @@ use faultscope_core::{NodeId, Protocol};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::erased::{Payload, SYMMETRY_SUPPORTED};
 use crate::hash::StableHasher;
 use crate::monitor::{Monitor, Observation};
 use crate::network::InFlightMessage;
 use crate::node::Node;
+use crate::type_erasure::{Payload, SYMMETRY_SUPPORTED};
 use crate::world::{PendingCommand, SentMessage, Step, StepKind, World};
 
 /// A reference to a type-erased `T` that belongs to a run of the protocol `P`.

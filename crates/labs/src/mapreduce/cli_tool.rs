@@ -3,9 +3,9 @@
 use std::io::Write;
 
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::builder::{build_config, nemesis};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
+use faultscope_framework::lab::config_builder::{build_config, nemesis};
 use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_framework::lab::tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_framework::lab::{Variant, text_setting};
 use faultscope_sim::Run;
 use serde_json::json;

@@ -1,13 +1,13 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
-use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, MultiPaxosNode, Phase, Proposer, Vote};
 
 use super::strings::{self, format_entry};
 use super::view::is_chosen;
 use super::{Node, World, state};
-use crate::paxos::appearance::{ballot_appearance, client_appearance, role_name};
+use crate::paxos::node_appearance::{ballot_appearance, client_appearance, role_name};
 use crate::paxos::state::ballot_epoch;
 use crate::paxos::strings as shared;
 
@@ -54,8 +54,9 @@ fn newest_slots<T>(log: &BySlot<T>) -> Vec<u64> {
 /// Adds cells for the latest log slots, oldest first.
 fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
     let newest = log.iter().rev().take(MAX_VISIBLE_CELLS);
-    let mut cells: Vec<Cell> =
-        newest.map(|(_, entry)| Cell { label: format_entry(entry), epoch: 0, is_tentative: false }).collect();
+    let mut cells: Vec<LogCell> = newest
+        .map(|(_, entry)| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false })
+        .collect();
     cells.reverse();
     let slots = Some(newest_slots(log));
     NodeAppearance {
@@ -81,8 +82,8 @@ fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppe
 
 fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -> NodeAppearance {
     let newest = accepted.iter().rev().take(MAX_VISIBLE_CELLS);
-    let mut cells: Vec<Cell> = newest
-        .map(|(&slot, vote)| Cell {
+    let mut cells: Vec<LogCell> = newest
+        .map(|(&slot, vote)| LogCell {
             label: format_entry(&vote.entry),
             epoch: ballot_epoch(vote.ballot),
             is_tentative: !is_chosen(world, slot, *vote),

@@ -9,16 +9,16 @@ use crate::lab::appearance::Severity;
 
 /// The operator's view, built from the data that one node has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Console {
+pub struct OnCallConsole {
     /// The latest received value of each metric.
-    pub gauges: Vec<Gauge>,
+    pub gauges: Vec<MetricReading>,
     /// Alerts and log lines in arrival order.
     pub lines: Vec<OnCallLogEntry>,
 }
 
 /// The latest received value of a metric.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gauge {
+pub struct MetricReading {
     /// The metric's name in monitoring systems.
     pub name: String,
     /// The formatted value, including its unit.

@@ -14,7 +14,7 @@ const MAX_COMMITS: usize = 48;
 
 /// The first entry that was committed at an index.
 #[derive(Clone, Copy)]
-pub(super) struct Commit {
+pub(super) struct CommittedEntry {
     pub(super) index: u64,
     pub(super) entry: Entry,
     /// The term of the leader that committed the entry.
@@ -23,7 +23,7 @@ pub(super) struct Commit {
 
 /// A node's latest command and, once it has completed, the reply.
 #[derive(Clone, Copy)]
-pub(super) struct Request {
+pub(super) struct LatestCommand {
     op: u64,
     pub(super) command: Command,
     pub(super) reply: Option<Reply>,
@@ -34,15 +34,15 @@ pub(super) struct Request {
 #[derive(Clone, Default)]
 pub(super) struct RaftHistory {
     /// The most recently committed entries, in index order.
-    commits: VecDeque<Commit>,
+    commits: VecDeque<CommittedEntry>,
     /// The role in which each server last ran.
     pub(super) roles: VecMap<NodeId, Role>,
-    pub(super) requests: VecMap<NodeId, Request>,
+    pub(super) requests: VecMap<NodeId, LatestCommand>,
 }
 
 impl RaftHistory {
     /// Returns the most recently committed entries, in index order.
-    pub(super) fn commits(&self) -> impl Iterator<Item = &Commit> {
+    pub(super) fn commits(&self) -> impl Iterator<Item = &CommittedEntry> {
         self.commits.iter()
     }
 
@@ -61,7 +61,7 @@ impl RaftHistory {
             if self.commits.len() == MAX_COMMITS {
                 self.commits.pop_front();
             }
-            self.commits.push_back(Commit { index, entry, leader_term: server.current_term });
+            self.commits.push_back(CommittedEntry { index, entry, leader_term: server.current_term });
         }
     }
 }
@@ -75,7 +75,7 @@ impl History<Raft> for RaftHistory {
         }
         let Some(op) = step.op else { return };
         if let Some(&command) = step.command() {
-            self.requests.insert(node.id, Request { op, command, reply: None, replied_us: None });
+            self.requests.insert(node.id, LatestCommand { op, command, reply: None, replied_us: None });
         } else if let Some(request) = self.requests.get_mut(&node.id).filter(|request| request.op == op)
             && let Some(&reply) = step.reply()
         {

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::detector::monitor::SpanStatus;
-use faultscope_protocol::incident::{ConsoleEvent, IncidentNode, Message, Note, Report};
+use faultscope_protocol::incident::{ConsoleEvent, HealthReport, IncidentNode, Message, Note};
 use faultscope_sim::History;
 
 use super::{Step, World};
@@ -15,7 +15,7 @@ pub(super) const MAX_SAMPLES: usize = 32;
 
 /// The recent calls from one node to another. Times are in microseconds.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Calls {
+pub(super) struct RecentCalls {
     /// The time of the latest call.
     pub(super) sent_us: u64,
     /// The time of the first call since the callee last responded in time, if there is one.
@@ -35,7 +35,7 @@ pub(super) struct ReportSample {
 #[derive(Clone, Default)]
 pub(super) struct IncidentHistory {
     /// The calls for each caller and callee.
-    pub(super) calls: VecMap<(NodeId, NodeId), Calls>,
+    pub(super) calls: VecMap<(NodeId, NodeId), RecentCalls>,
     /// The time at which each shop replica last reported an error to the balancer, in microseconds.
     pub(super) error_reports_us: VecMap<NodeId, u64>,
     /// The numbers of successful, retried and failed requests in each recent bucket, keyed by its index.
@@ -65,7 +65,7 @@ impl IncidentHistory {
         }
     }
 
-    fn record_report(&mut self, &Report { written_us, ok, failed, ref hosts }: &Report) {
+    fn record_report(&mut self, &HealthReport { written_us, ok, failed, ref hosts }: &HealthReport) {
         let healthy_hosts = hosts.iter().filter(|(_, responded, _)| *responded).count() as u32;
         let sample = ReportSample { written_us, ok, failed, healthy_hosts };
         insert_sample(&mut self.reports, sample, |sample| sample.written_us);

@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{Cell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::queue::{
     Broker, Controller, Log, Params, Queue, RecordKind, Replica, Stable, TransactionState,
@@ -120,7 +120,7 @@ fn log_appearance(log: &Log, high_watermark: u64, stable: u64, params: &Params) 
         if params.read_committed && record.kind == RecordKind::Transactional && marker.is_none() {
             readable = readable.min(offset);
         }
-        Cell {
+        LogCell {
             label: strings::record_label(record),
             epoch: u64::from(record.epoch),
             is_tentative: offset >= readable || marker.is_some_and(|marker| marker.kind == RecordKind::Abort),

@@ -4,14 +4,14 @@ use crate::run::session::Session;
 
 /// An inclusive range of steps, such as the range covered by an export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Span {
+pub struct StepRange {
     /// The first step, at least 1.
     pub first: u64,
     /// The last step, inclusive.
     pub last: u64,
 }
 
-impl Span {
+impl StepRange {
     /// Returns the simulated steps whose times are in `from_us..=until_us`.
     pub fn from_times(session: &Session, from_us: u64, until_us: u64) -> Self {
         let before = from_us.checked_sub(1).map_or(0, |before_us| session.run().steps_until(before_us));
@@ -24,7 +24,7 @@ impl Span {
     }
 }
 
-impl From<u64> for Span {
+impl From<u64> for StepRange {
     /// Returns the span `1..=last`.
     fn from(last: u64) -> Self {
         Self { first: 1, last }

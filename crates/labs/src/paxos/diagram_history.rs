@@ -5,7 +5,7 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_protocol::paxos::{Message, Paxos, Proposer, Vote};
 use faultscope_sim::History;
 
-use super::diagram::Progress;
+use super::diagram::BallotResponses;
 use super::state::durable_slots;
 use super::{Node, Step, World};
 
@@ -16,8 +16,8 @@ const MAX_OPEN_PROPOSALS: usize = 8;
 
 /// A proposer's latest ballot, which the proposer itself discards once it has learned the result.
 #[derive(Clone)]
-pub(super) struct Attempt {
-    pub(super) progress: Progress,
+pub(super) struct LatestBallot {
+    pub(super) progress: BallotResponses,
     /// The value that the proposer was asked to propose.
     pub(super) own: u32,
     /// The value proposed in phase 2.
@@ -26,7 +26,7 @@ pub(super) struct Attempt {
 
 /// The acceptances in one instance. They count even if a flawed acceptor later forgets them.
 #[derive(Clone, Default)]
-struct Instance {
+struct InstanceAcceptances {
     number: u64,
     acceptors: VecMap<Vote, VecSet<NodeId>>,
     /// The proposal that first chose each of the first two values. A second value is a violation.
@@ -36,9 +36,9 @@ struct Instance {
 /// The latest ballots and the instances that they belong to.
 #[derive(Clone, Default)]
 pub(super) struct PaxosHistory {
-    pub(super) attempts: VecMap<NodeId, Attempt>,
+    pub(super) attempts: VecMap<NodeId, LatestBallot>,
     /// The instances with the most recent ballots, oldest first.
-    instances: Vec<Instance>,
+    instances: Vec<InstanceAcceptances>,
 }
 
 impl PaxosHistory {
@@ -54,30 +54,31 @@ impl PaxosHistory {
 
     fn record_proposer(&mut self, id: NodeId, proposer: &Proposer, step: Step<'_>) {
         if let (Some(&Message::Accepted { instance, ballot, .. }), Some(from)) = (step.delivered(), step.from)
-            && let Some(Attempt { progress, .. }) = self.attempts.get_mut(&id)
+            && let Some(LatestBallot { progress, .. }) = self.attempts.get_mut(&id)
             && (progress.instance, progress.ballot) == (instance, ballot)
         {
             progress.accepted.insert(from);
         }
         let Some((&instance, open)) = proposer.attempts.iter().next_back() else { return };
-        let is_known =
-            |known: &Attempt| (known.progress.instance, known.progress.ballot) == (instance, open.ballot);
+        let is_known = |known: &LatestBallot| {
+            (known.progress.instance, known.progress.ballot) == (instance, open.ballot)
+        };
         if !self.attempts.get(&id).is_some_and(is_known) {
             self.focus(instance);
         }
         let vote = open.value.map(|value| Vote { ballot: open.ballot, value });
-        let progress = Progress {
+        let progress = BallotResponses {
             promised: open.promises.keys().copied().collect(),
             accepted: vote.into_iter().flat_map(|vote| open.tally.acceptors_for(vote)).collect(),
-            ..Progress::new(instance, open.ballot)
+            ..BallotResponses::new(instance, open.ballot)
         };
-        self.attempts.insert(id, Attempt { progress, own: open.own, value: open.value });
+        self.attempts.insert(id, LatestBallot { progress, own: open.own, value: open.value });
     }
 
     fn focus(&mut self, number: u64) {
         let instance = match self.instances.iter().position(|instance| instance.number == number) {
             Some(index) => self.instances.remove(index),
-            None => Instance { number, ..Instance::default() },
+            None => InstanceAcceptances { number, ..InstanceAcceptances::default() },
         };
         self.instances.drain(..self.instances.len().saturating_sub(MAX_INSTANCES - 1));
         self.instances.push(instance);

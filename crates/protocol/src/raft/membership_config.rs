@@ -7,9 +7,9 @@ use super::Fx;
 
 /// A bit set of the servers `n1` to `n16`. Other ids are ignored.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Members(u16);
+pub struct MemberSet(u16);
 
-impl Members {
+impl MemberSet {
     /// The highest server number that the set can hold.
     pub const MAX_SERVER_NUMBER: u16 = 16;
 
@@ -62,19 +62,19 @@ impl Members {
     }
 }
 
-impl FromIterator<NodeId> for Members {
+impl FromIterator<NodeId> for MemberSet {
     fn from_iter<I: IntoIterator<Item = NodeId>>(servers: I) -> Self {
         servers.into_iter().fold(Self::default(), Self::with)
     }
 }
 
-impl std::fmt::Debug for Members {
+impl std::fmt::Debug for MemberSet {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_set().entries(self.iter()).finish()
     }
 }
 
-impl Serialize for Members {
+impl Serialize for MemberSet {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.iter())
     }
@@ -82,16 +82,16 @@ impl Serialize for Members {
 
 /// A cluster configuration and the index of the entry that introduced it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Config {
+pub struct MembershipConfig {
     /// The voting servers.
-    pub members: Members,
+    pub members: MemberSet,
     /// The servers of the old configuration during joint consensus, otherwise empty.
-    pub outgoing: Members,
+    pub outgoing: MemberSet,
     /// The log index of the configuration entry, or 0 for the initial configuration.
     pub index: u64,
 }
 
-impl Config {
+impl MembershipConfig {
     /// Returns the initial configuration, which is empty for a server that joined later.
     pub(super) fn initial(fx: &Fx<'_>) -> Self {
         let servers = &fx.node_config().servers;
@@ -102,14 +102,14 @@ impl Config {
     }
 
     /// Returns all voting servers, including outgoing ones.
-    pub fn voters(&self) -> Members {
+    pub fn voters(&self) -> MemberSet {
         self.members.union(self.outgoing)
     }
 
     /// Returns whether the servers matching `agrees` form a majority. Joint consensus requires one of both
     /// the old and new servers.
     pub fn is_majority(&self, agrees: impl Fn(NodeId) -> bool) -> bool {
-        let has_majority = |members: Members| {
+        let has_majority = |members: MemberSet| {
             members.iter().filter(|&server| agrees(server)).count() * 2 > members.len() as usize
         };
         has_majority(self.members) && (self.outgoing.is_empty() || has_majority(self.outgoing))
