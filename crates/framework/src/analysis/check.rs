@@ -133,13 +133,15 @@ impl TrialResult {
 impl Trial {
     /// Generates the trial's fault actions, in time order.
     pub fn actions(&self) -> Vec<ScheduledAction> {
-        match self.faults {
-            FaultPlan::None => Vec::new(),
+        let mut actions = match self.faults {
+            FaultPlan::None => return Vec::new(),
             FaultPlan::Random(seed) => self.generate_faults(NemesisOptions::with_seed(seed)),
             FaultPlan::Custom(options) => self.generate_faults(options),
             FaultPlan::Mixed(seed) => self.generate_mixed_faults(seed),
-            FaultPlan::Scheduled(ref actions) => actions.clone(),
-        }
+            FaultPlan::Scheduled(ref actions) => return actions.clone(),
+        };
+        assumptions::drop_crashes_during_recovery(self.variant, &self.settings, self.seed, &mut actions);
+        actions
     }
 
     /// Lengthens the trial, without adding faults, so that liveness can be decided after the last action.
