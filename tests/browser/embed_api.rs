@@ -1,4 +1,4 @@
-//! The embed's clips and script API, its cost to the host page, and hosts that misplace its files.
+//! Tests of the embedded player: clips, the script API, unloading when offscreen, and missing or stale files.
 
 use std::fs;
 

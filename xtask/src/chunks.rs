@@ -41,6 +41,11 @@ const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 /// Uncompressed size from which code shared by only some labs gets its own file.
 const MIN_SHARED_FILE_BYTES: u64 = 20_000;
 
+/// Files of which each lab needs only a part. They are divided so that the largest labs download only theirs.
+const MIXED_FILES: [&str; 2] = ["labs", "more"];
+/// The number of such labs. Each doubles the number of files.
+const LARGEST_LAB_COUNT: usize = 2;
+
 /// The fragments that each chunk needs.
 type ChunkFragments = BTreeMap<String, Vec<String>>;
 
@@ -68,8 +73,12 @@ pub(crate) fn bundle(
         let file = fs::metadata(&path)?;
         *bytes.entry(chunks).or_default() += file.len();
     }
+    let largest = largest_labs(&bytes);
     for (fragment, chunks) in &needed_by {
-        let file = bundle_name(chunks, bytes[chunks] >= MIN_SHARED_FILE_BYTES);
+        let mut file = bundle_name(chunks, bytes[chunks] >= MIN_SHARED_FILE_BYTES);
+        if MIXED_FILES.contains(&file.as_str()) {
+            file.extend(largest.iter().filter(|lab| chunks.contains(*lab)).map(|lab| format!("-{lab}")));
+        }
         files.entry(file.clone()).or_default().push(fragment);
         file_of.insert(fragment, file);
     }
@@ -160,6 +169,20 @@ fn chunks_by_fragment(chunk_fragments: &ChunkFragments) -> BTreeMap<&str, BTreeS
         }
     }
     needed
+}
+
+/// Returns the labs that need the most code, given the bytes that each set of chunks shares.
+fn largest_labs<'a>(bytes: &BTreeMap<&BTreeSet<&'a str>, u64>) -> Vec<&'a str> {
+    let mut totals: BTreeMap<&str, u64> = BTreeMap::new();
+    for (chunks, size) in bytes {
+        for lab in chunks.iter().filter(|chunk| !is_ui_chunk(chunk)) {
+            *totals.entry(lab).or_default() += size;
+        }
+    }
+    let mut labs: Vec<&str> = totals.keys().copied().collect();
+    labs.sort_by_key(|lab| std::cmp::Reverse(totals[lab]));
+    labs.truncate(LARGEST_LAB_COUNT);
+    labs
 }
 
 /// Chooses the file for code shared by the given chunks, according to which of them loads first. Code shared

@@ -25,7 +25,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             vec![(&["seeds"] as &[_], args.search, "without --search".to_owned())]
         }
         Command::History(args) => vec![
-            (&["variant", "set", "seed", "until"] as &[_], args.run, "without --run".to_owned()),
+            (&["variant", "set", "node", "seed", "until"] as &[_], args.run, "without --run".to_owned()),
             (&["theme"], args.svg.is_some(), "without --svg".to_owned()),
         ],
         Command::Grade(_)

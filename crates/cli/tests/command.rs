@@ -907,3 +907,32 @@ fn grading_cannot_be_cheated() {
     }
     std::fs::remove_dir_all(&folder).expect("the directory should be removable");
 }
+
+#[test]
+fn programs_are_checked_explained_and_graded() {
+    let good = "export function onMessage(node, msg) { node.reply(msg, { ...msg.body, type: 'echo_ok' }); }";
+    let file = temp_file("echo.js", good.as_bytes());
+    let check = |file: &str| invoke(&["check", "playground", "--node", file, "--seeds", "0..2", "--json"]);
+    let report: Value = serde_json::from_slice(&check(&file).stdout).expect("JSON");
+    assert_eq!((&report["passed"], report["levels"].as_array().map(Vec::len)), (&true.into(), Some(4)));
+
+    let bad = temp_file("throws.js", b"export function onMessage() {\n  missing();\n}");
+    let output = check(&bad);
+    let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let failure = &report["levels"][0]["failure"];
+    assert_eq!(output.status.code(), Some(1));
+    assert!(as_str(&failure["message"]).contains("node.js:2"), "{failure}");
+    assert!(utf8(&invoke(&["why", as_str(&failure["link"]), "no-errors"]).stdout).contains("ReferenceError"));
+    assert_eq!(invoke(&["run", "raft", "--node", &file]).status.code(), Some(2));
+
+    let folder = format!("{file}-submissions");
+    std::fs::create_dir_all(&folder).unwrap();
+    for (name, text) in
+        [("a.js", good), ("b.txt", as_str(&failure["link"])), ("c.txt", "playground:echo;code=solution")]
+    {
+        std::fs::write(format!("{folder}/{name}"), text).unwrap();
+    }
+    let grades = stdout_of(&["grade", &folder, "--goal", "playground:echo", "--level", "none"]);
+    let results: Vec<&str> = grades.lines().filter_map(|line| line.split('\t').nth(1)).collect();
+    assert_eq!(results, ["reached", "missed", "refused"], "{grades}");
+}

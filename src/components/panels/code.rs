@@ -77,7 +77,7 @@ pub(crate) struct CodePanel {
 }
 
 /// What the editor shows for a run.
-struct Document {
+struct EditorContents {
     task: &'static CodingTask,
     draft: Draft,
     text: String,
@@ -87,7 +87,7 @@ struct Document {
     is_running: bool,
 }
 
-impl Document {
+impl EditorContents {
     fn new(session: &Session) -> Option<Self> {
         let (task, draft) = (session.variant().coding_task()?, Draft(session.variant().info().id));
         let SettingValue::Code(value) = session.settings().get(code_setting::KEY)? else { return None };
@@ -118,18 +118,18 @@ impl Component for CodePanel {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let PanelProps { handle, lang, on_intent, .. } = ctx.props();
-        let Some(document) = Document::new(&handle.read()) else { return false };
+        let Some(contents) = EditorContents::new(&handle.read()) else { return false };
         let mut spec = handle.read().spec_without_cursor();
         let show = |spec: &RunSpec| on_intent.emit(Intent::ShowRun(spec.to_string()));
         match msg {
-            Msg::Edited(text) => document.draft.save(text),
+            Msg::Edited(text) => contents.draft.save(text),
             Msg::Replace(text) => {
                 if self.set_own_program(&mut spec, &text) {
                     show(&spec);
                 }
-                document.draft.replace(text, document.task.starter);
+                contents.draft.replace(text, contents.task.starter);
             }
-            Msg::Run if document.foreign.is_some() || self.set_own_program(&mut spec, &document.text) => {
+            Msg::Run if contents.foreign.is_some() || self.set_own_program(&mut spec, &contents.text) => {
                 show(&spec)
             }
             Msg::Run => {}
@@ -139,18 +139,18 @@ impl Component for CodePanel {
             }
             Msg::ToggleSearch => {
                 self.search_number += 1;
-                let is_shown = self.shown_search(&document).is_some_and(BugSearch::is_running);
+                let is_shown = self.shown_search(&contents).is_some_and(BugSearch::is_running);
                 if let Some((search, ..)) = self.search.as_mut().filter(|_| is_shown) {
                     search.stop();
-                } else if document.foreign.is_some() || self.set_own_program(&mut spec, &document.text) {
+                } else if contents.foreign.is_some() || self.set_own_program(&mut spec, &contents.text) {
                     let run = RunSpec { actions: Vec::new(), manual: false, ..spec }.to_string();
-                    self.search = Some((BugSearch::new(run), document.draft.0, document.text));
+                    self.search = Some((BugSearch::new(run), contents.draft.0, contents.text));
                     self.continue_search(ctx);
                 }
             }
             Msg::Checked(number, _) if number != self.search_number => return false,
             // The result would be about a program that is no longer shown.
-            Msg::Checked(..) if self.shown_search(&document).is_none() => self.search = None,
+            Msg::Checked(..) if self.shown_search(&contents).is_none() => self.search = None,
             Msg::Checked(_, response) => {
                 if let Some(run) =
                     self.search.as_mut().and_then(|(search, ..)| search.record(response, *lang))
@@ -166,8 +166,8 @@ impl Component for CodePanel {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let PanelProps { handle, lang, on_intent, .. } = ctx.props();
         let (session, lang) = (handle.read(), *lang);
-        let Some(document) = Document::new(&session) else { return Html::default() };
-        let search = self.shown_search(&document);
+        let Some(contents) = EditorContents::new(&session) else { return Html::default() };
+        let search = self.shown_search(&contents);
         let search_label = if search.is_some_and(BugSearch::is_running) {
             strings::CODE_STOP
         } else {
@@ -177,8 +177,8 @@ impl Component for CodePanel {
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
         html! {
             <section class="code-panel" aria-label={strings::CODE_EDITOR.get(lang)}>
-                { task_view(&session, document.task, ctx.props()) }
-                <div class="code-source">{ source_bar(ctx, &document) }</div>
+                { task_view(&session, contents.task, ctx.props()) }
+                <div class="code-source">{ source_bar(ctx, &contents) }</div>
                 <div class="code-editor" ref={self.parent.clone()} />
                 <div class="code-actions">
                     <button type="button" class="btn primary code-run" onclick={ctx.link().callback(|_| Msg::Run)}
@@ -191,29 +191,31 @@ impl Component for CodePanel {
                 if self.is_too_large {
                     <p class="found" role="alert">{ strings::CODE_TOO_LARGE.fill(lang, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())]) }</p>
                 }
-                { search.map(|search| search.view(lang)) }
-                { call_view(current_call(&session, document.task), session.step(), lang) }
+                // Children are matched by position, so their number must not change, or the editor would move.
+                { search.map(|search| search.view(lang)).unwrap_or_default() }
+                { call_view(current_call(&session, contents.task), session.step(), lang) }
             </section>
         }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let session = ctx.props().handle.read();
-        let (Some(document), Some(parent)) = (Document::new(&session), self.parent.cast::<Element>()) else {
+        let (Some(contents), Some(parent)) = (EditorContents::new(&session), self.parent.cast::<Element>())
+        else {
             return;
         };
-        let call = current_call(&session, document.task).filter(|_| document.is_running);
+        let call = current_call(&session, contents.task).filter(|_| contents.is_running);
         let is_error = call.as_ref().is_some_and(|call| call.error.is_some());
         let line = call.and_then(|HandlerCall { handler, error, .. }| {
             let declares = |(_, line): &(u32, &str)| line.contains("export") && line.contains(handler);
             error
                 .and_then(|(_, line)| line)
-                .or_else(|| Some((1..).zip(document.text.lines()).find(declares)?.0))
+                .or_else(|| Some((1..).zip(contents.text.lines()).find(declares)?.0))
         });
         drop(session);
         let editor = self.editor.get_or_insert_with(|| create_editor(&parent, &self.on_input));
         let label = strings::CODE_EDITOR_HELP.get(ctx.props().lang);
-        editor.update(&document.text, label, document.foreign.is_some(), line.unwrap_or(0), is_error);
+        editor.update(&contents.text, label, contents.foreign.is_some(), line.unwrap_or(0), is_error);
     }
 }
 
@@ -226,9 +228,9 @@ impl CodePanel {
     }
 
     /// Returns the latest search if it is about the program in the editor.
-    fn shown_search(&self, document: &Document) -> Option<&BugSearch> {
+    fn shown_search(&self, contents: &EditorContents) -> Option<&BugSearch> {
         let (search, variant, text) = self.search.as_ref()?;
-        (*variant == document.draft.0 && *text == document.text).then_some(search)
+        (*variant == contents.draft.0 && *text == contents.text).then_some(search)
     }
 
     fn continue_search(&self, ctx: &Context<Self>) {
@@ -300,19 +302,19 @@ fn task_view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
 }
 
 /// Renders whose program the editor shows, and the buttons that switch to another.
-fn source_bar(ctx: &Context<CodePanel>, document: &Document) -> Html {
-    let (lang, task) = (ctx.props().lang, document.task);
+fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
+    let (lang, task) = (ctx.props().lang, contents.task);
     let replace = |class: &'static str, label: LocalizedText, text: String| {
         let onclick = ctx.link().callback(move |_| Msg::Replace(text.clone()));
         html! { <button type="button" class={classes!("text-btn", class)} {onclick}>{ label.get(lang) }</button> }
     };
-    let Some(value) = document.foreign else {
-        let previous = document.draft.previous().filter(|previous| *previous != document.text);
+    let Some(value) = contents.foreign else {
+        let previous = contents.draft.previous().filter(|previous| *previous != contents.text);
         return html! {
             <>
-                <b>{ if document.is_running { strings::CODE_OWN } else { strings::CODE_CHANGED }.get(lang) }</b>
-                { previous.map(|text| replace("code-restore", strings::CODE_RESTORE, text)) }
-                if document.text != task.starter { { replace("code-reset", strings::CODE_RESET, task.starter.to_owned()) } }
+                <b>{ if contents.is_running { strings::CODE_OWN } else { strings::CODE_CHANGED }.get(lang) }</b>
+                { previous.map(|text| replace("code-restore", strings::CODE_RESTORE, text)).unwrap_or_default() }
+                if contents.text != task.starter { { replace("code-reset", strings::CODE_RESET, task.starter.to_owned()) } }
                 <button type="button" class="text-btn code-solution" onclick={ctx.link().callback(|_| Msg::ShowSolution)}>{ strings::CODE_SHOW_SOLUTION.get(lang) }</button>
             </>
         };
@@ -320,8 +322,8 @@ fn source_bar(ctx: &Context<CodePanel>, document: &Document) -> Html {
     html! {
         <>
             <b>{ if value == code_setting::SOLUTION { strings::CODE_SOLUTION } else { strings::CODE_FROM_LINK }.get(lang) }</b>
-            { replace("code-copy", strings::CODE_COPY, document.text.clone()) }
-            { replace("code-back", strings::CODE_BACK, document.draft.source().unwrap_or_else(|| task.starter.to_owned())) }
+            { replace("code-copy", strings::CODE_COPY, contents.text.clone()) }
+            { replace("code-back", strings::CODE_BACK, contents.draft.source().unwrap_or_else(|| task.starter.to_owned())) }
         </>
     }
 }

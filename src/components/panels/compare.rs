@@ -1,9 +1,9 @@
 //! The sheet that starts a comparison, and the table that shows its results.
 
+use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::{format_thousands, format_time};
-use faultscope_framework::render::statistics::Statistics;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Session};
 use web_sys::{HtmlInputElement, HtmlSelectElement};

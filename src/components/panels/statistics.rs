@@ -1,8 +1,8 @@
 //! Run statistics up to the cursor: messages by kind, bytes, latency, availability, writes and timeouts.
 
+use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::render::statistics::{MessageCounts, Statistics};
 use faultscope_sim::LatencyHistogram;
 use yew::prelude::*;
 

@@ -12,6 +12,7 @@ pub mod fault_level;
 pub mod grade;
 mod random_stream;
 pub mod shrink;
+pub mod statistics;
 pub mod swarm;
 mod targeted_faults;
 pub mod verdict;

@@ -6,4 +6,3 @@ pub mod export;
 pub mod log_table;
 pub mod metrics;
 pub mod spacetime;
-pub mod statistics;

@@ -655,8 +655,8 @@ fn classes(indeterminate: Vec<Op>, usage: &[Usage]) -> Vec<Class> {
     classes
 }
 
-/// Finds, in linear time, the first completion of an operation that observes a value although each of its
-/// producers was followed by a different value before the operation began. With appends, it finds none.
+/// Returns the completion position of the first operation that observes a stale value: one whose every write was
+/// overwritten before the operation began. Runs in linear time. Returns `None` if the history contains appends.
 fn first_stale_completion(
     register: &Register<'_>,
     all: &[Op],

@@ -72,13 +72,7 @@ pub(super) fn request_body(operation: Operation, msg_id: u64) -> String {
     let fields = match operation {
         Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
         Operation::Broadcast => format!(r#","message":{msg_id}"#),
-        Operation::Add { delta } => format!(r#","delta":{delta}"#),
-        Operation::ReadKey { key } => format!(r#","key":{key}"#),
-        Operation::Write { key, value } => format!(r#","key":{key},"value":{value}"#),
-        Operation::CompareAndSet { key, from, to } => format!(r#","key":{key},"from":{from},"to":{to}"#),
-        Operation::Generate | Operation::ReadMessages | Operation::ReadCounter | Operation::GetLeader => {
-            String::new()
-        }
+        _ => operation.arguments().into_iter().map(|(name, value)| format!(r#","{name}":{value}"#)).collect(),
     };
     format!(r#"{{"type":"{}"{fields},"msg_id":{msg_id}}}"#, operation.kind())
 }

@@ -152,6 +152,17 @@ pub(super) enum Operation {
 }
 
 impl Operation {
+    /// Returns the name and value of each argument that the client has chosen.
+    pub(super) fn arguments(self) -> Vec<(&'static str, u64)> {
+        match self {
+            Self::Add { delta } => vec![("delta", delta)],
+            Self::ReadKey { key } => vec![("key", key)],
+            Self::Write { key, value } => vec![("key", key), ("value", value)],
+            Self::CompareAndSet { key, from, to } => vec![("key", key), ("from", from), ("to", to)],
+            _ => Vec::new(),
+        }
+    }
+
     /// Returns the `type` of the request.
     pub(super) const fn kind(self) -> &'static str {
         match self {
@@ -168,10 +179,23 @@ impl Operation {
 }
 
 /// A client's command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Request {
     pub(super) server: NodeId,
     pub(super) operation: Operation,
+}
+
+impl Serialize for Request {
+    /// Writes the arguments at the top level, where `faultscope history` expects them.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("server", &self.server)?;
+        map.serialize_entry("type", self.operation.kind())?;
+        for (name, value) in self.operation.arguments() {
+            map.serialize_entry(name, &value)?;
+        }
+        map.end()
+    }
 }
 
 impl faultscope_core::Command for Request {

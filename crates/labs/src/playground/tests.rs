@@ -194,3 +194,23 @@ fn module_variables_survive_seeking_and_branching() {
     assert_eq!(states(&replayed), states(&session));
     assert!(!session.properties().iter().any(faultscope_sim::Property::is_violated));
 }
+
+/// Links name the starter and the solution, so changing them, the workload or the interpreter changes old runs.
+#[test]
+fn runs_are_unchanged() {
+    for (id, fingerprints) in [
+        ("echo", ["46505c07b6bf677d", "20658c7b4577ab1e"]),
+        ("unique-ids", ["ceeda00c02d913ab", "15ebe4b8527c1fe2"]),
+        ("broadcast", ["095b15e74deb3f72", "e634e59eae4c391b"]),
+        ("g-counter", ["8b266bff1e233485", "612d1f51fe36477b"]),
+        ("leader-election", ["6b418f1d0fa64fbe", "2bd1b9d3df965a5a"]),
+        ("lin-kv", ["0df4b34378faf191", "009446c22c8008ac"]),
+    ] {
+        for (code, expected) in ["starter", "solution"].into_iter().zip(fingerprints) {
+            let link = format!("playground:{id};r1;s7;code={code};@700000crash.n1;@900000restart.n1");
+            let mut session = crate::open(&link).unwrap();
+            session.advance(2_000_000, 10_000);
+            assert_eq!(format!("{:016x}", session.world().fingerprint()), expected, "{link}");
+        }
+    }
+}

@@ -6,8 +6,12 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
+use faultscope_labs::catalogue::CODING_LAB;
 use libtest_mimic::{Arguments, Trial};
+
+/// The checks that also run for the playground. The others assume built-in protocols, or simulate more steps than an
+/// interpreter can; `src/playground/tests.rs` covers its verdicts.
+const CODING_LAB_CHECKS: &[&str] = &["controls::", "layout::", "lessons_and_traces::", "translations::"];
 
 /// A test function with its full path. It fails by panicking.
 #[derive(Clone, Copy)]
@@ -38,9 +42,10 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
     for check in modules.concat() {
         match check {
             Check::PerLab(path, check) => {
-                tests.extend(
-                    LABS.iter().map(|&lab| timed(&format!("{path}::{}", lab.id), move || check(lab))),
-                );
+                let name = path.trim_start_matches("conformance::");
+                let is_general = CODING_LAB_CHECKS.iter().any(|prefix| name.starts_with(prefix));
+                let labs = faultscope_labs::all_labs().filter(|lab| is_general || lab.id != CODING_LAB.id);
+                tests.extend(labs.map(|lab| timed(&format!("{path}::{}", lab.id), move || check(lab))));
             }
             Check::Once(path, check) => tests.push(timed(path, check)),
         }

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::render::export;
-use faultscope_framework::render::statistics::Statistics;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{RunSpec, WINDOW_US};
 use serde_json::Value;

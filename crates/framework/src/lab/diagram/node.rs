@@ -211,7 +211,7 @@ impl<'a> Diagram<'a> {
         self.caption(id, caption.inset(0.0, 0.5), style, Anchor::Middle);
     }
 
-    /// Returns widgets on the layer of names, which stay visible when a lesson masks the node's data.
+    /// Returns widgets that draw on the same layer as node names, which stays visible when a lesson masks the data.
     fn name_widgets(&mut self, id: NodeId) -> Widgets<'_> {
         Widgets { layer: Layer::Nodes, ..self.widgets(id) }
     }

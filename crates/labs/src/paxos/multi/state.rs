@@ -5,7 +5,7 @@
 
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::paxos::multi::{
-    Acceptor, BySlot, Client, Command, Entry, Learner, MultiPaxosNode, Proposer, Replica, Stable, Vote,
+    Acceptor, BySlot, Client, Command, Entry, Learner, LogReplica, MultiPaxosNode, Proposer, Stable, Vote,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
 use serde_json::{Map, Value, json};
@@ -69,7 +69,7 @@ fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
     state
 }
 
-fn replica_state(replica: &Replica, learner: Option<&Learner>) -> Value {
+fn replica_state(replica: &LogReplica, learner: Option<&Learner>) -> Value {
     let keys: Map<String, Value> =
         replica.keys.iter().map(|(&key, value)| (key_name(key), json!(value))).collect();
     json!({

@@ -6,13 +6,13 @@ use serde::{Serialize, Serializer};
 
 use super::message::{Entry, Message, Timer, Vote};
 use super::note::Note;
-use super::{Fx, MultiPaxosNode, Replica, Rule, Stable};
+use super::{Fx, LogReplica, MultiPaxosNode, Rule, Stable};
 
 /// A learner's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Learner {
     /// The learned log and the state derived from it.
-    pub replica: Replica,
+    pub replica: LogReplica,
     /// The votes received for undecided slots, each with its acceptors.
     #[serde(serialize_with = "as_lists")]
     pub open: VecMap<u64, VecMap<Vote, VecSet<NodeId>>>,
@@ -31,7 +31,7 @@ fn as_lists<S: Serializer>(
 
 impl Learner {
     pub(super) fn boot(stable: Stable) -> Self {
-        Self { replica: Replica::new(stable.log), open: VecMap::new(), highest_chosen_slot: 0 }
+        Self { replica: LogReplica::new(stable.log), open: VecMap::new(), highest_chosen_slot: 0 }
     }
 
     pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {

@@ -29,7 +29,7 @@ pub use learner::Learner;
 pub use message::{Command, Entry, Message, Reply, Timer, Value, Vote, key_name};
 pub use note::Note;
 pub use proposer::{Phase, Proposer};
-pub use replica::Replica;
+pub use replica::LogReplica;
 use serde::Serialize;
 
 use super::{Backoff, Ballot, LEARNER, PROPOSER};
@@ -199,7 +199,7 @@ impl Protocol for MultiPaxosNode {
 
 impl MultiPaxosNode {
     /// Returns the node's replica, or `None` for acceptors and clients.
-    pub fn replica(&self) -> Option<&Replica> {
+    pub fn replica(&self) -> Option<&LogReplica> {
         match self {
             Self::Proposer(proposer) => Some(&proposer.replica),
             Self::Learner(learner) => Some(&learner.replica),

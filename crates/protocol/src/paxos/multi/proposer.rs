@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::message::{Command, Entry, Message, Timer, Vote};
 use super::note::Note;
-use super::{Backoff, Ballot, Fx, MultiPaxosNode, Replica, Rule, Stable, Tally};
+use super::{Backoff, Ballot, Fx, LogReplica, MultiPaxosNode, Rule, Stable, Tally};
 
 /// The maximum number of entries returned for one `Fetch`.
 const MAX_FETCH_ENTRIES: usize = 20;
@@ -35,7 +35,7 @@ pub struct Proposer {
     /// The highest round started (persistent).
     pub round: u32,
     /// The learned log and the state derived from it.
-    pub replica: Replica,
+    pub replica: LogReplica,
     /// The current phase.
     pub phase: Phase,
     /// The ballot used in phases 1 and 2.
@@ -65,7 +65,7 @@ impl Proposer {
         }
         let mut proposer = Self {
             round: stable.round,
-            replica: Replica::new(stable.log),
+            replica: LogReplica::new(stable.log),
             phase: Phase::Following,
             ballot: zero_ballot,
             highest: zero_ballot,

@@ -9,7 +9,7 @@ use super::{BySlot, Journal};
 
 /// A replica of the log. Entries are applied in slot order, up to the first gap.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Replica {
+pub struct LogReplica {
     /// The entries known to be chosen.
     pub log: BySlot<Entry>,
     /// The same entries in their durable form.
@@ -23,7 +23,7 @@ pub struct Replica {
     pub sessions: VecMap<NodeId, (u64, Value)>,
 }
 
-impl Replica {
+impl LogReplica {
     pub(super) fn new(journal: Journal) -> Self {
         let log = journal.entries();
         let mut replica =

@@ -105,7 +105,7 @@ fn new_leader_fills_gaps_and_reproposes_accepted_entries() {
 #[test]
 fn duplicate_command_is_applied_once() {
     let (one, two) = (Command::Write { key: 0, value: 1 }, Command::Write { key: 0, value: 2 });
-    let mut replica = Replica::new(Journal::default());
+    let mut replica = LogReplica::new(Journal::default());
     for (slot, op, body) in [(1, 1, one), (2, 2, two), (3, 1, one)] {
         assert!(replica.learn(slot, Entry::Command { client: CLIENT, op, body }));
     }
