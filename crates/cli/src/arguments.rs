@@ -153,7 +153,8 @@ pub(crate) struct RunArgs {
     /// Random seed for the run.
     #[arg(long, value_parser = parse_u64)]
     pub(crate) seed: Option<u64>,
-    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: 10s, or 1s after the last action).
+    /// Virtual time to stop at, e.g. 10s, 500ms, 20us (default: the latest of 10s, 1s after the last action, and
+    /// the run spec's cursor).
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub(crate) until: Option<u64>,
     /// Virtual time to start the output at, e.g. 10s, 500ms, 20us (default: 0).

@@ -13,7 +13,7 @@ use std::time::Duration;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::format_fingerprint;
-use faultscope_labs::bench::{WORKLOADS, Workload, datagrams, gossip, seek_positions};
+use faultscope_labs::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, datagrams, gossip, seek_positions};
 use faultscope_labs::{LABS, catalogue};
 use faultscope_sim::{Run, RunSpec};
 use serde_json::{Value, json};
@@ -35,8 +35,12 @@ const BATCH_STEPS: u64 = 1_000;
 const SEEK_STEPS: u64 = 1_000_000;
 /// The default length of a run in the scaling benchmark, in steps.
 const SCALING_STEPS: u64 = 400_000;
+/// The virtual time for which a JavaScript program is measured, in microseconds.
+const PROGRAM_DURATION_US: u64 = 20_000_000;
 /// The highest acceptable cost per step of a whole run, as a percentage of that of its first tenth.
 const MAX_GROWTH_PERCENT: u64 = 150;
+/// The virtual time for which a JavaScript program is measured, in microseconds.
+const PROGRAM_DURATION_US: u64 = 20_000_000;
 /// The highest acceptable cost per step, as a percentage of that of the first lab's default variant.
 const MAX_RELATIVE_COST_PERCENT: u64 = 300;
 /// The highest acceptable memory use of one run.
@@ -53,7 +57,11 @@ pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcom
             }
         }
         let description = "five nodes, 16 bytes to each other node each 50 ms, latency U[1,10] ms";
-        rows.push(bench_throughput("datagrams", description, || Ok(datagrams()))?);
+        rows.push(bench_throughput("datagrams", description, THROUGHPUT_DURATION_US, || Ok(datagrams()))?);
+        let Workload { name, description, .. } = PROGRAM_WORKLOAD;
+        rows.push(bench_throughput(name, description, PROGRAM_DURATION_US, || {
+            Ok(PROGRAM_WORKLOAD.run(true)?)
+        })?);
     }
     if args.selects("large") {
         rows.push(bench_large_cluster());
@@ -78,14 +86,18 @@ pub(crate) fn execute(args: &BenchArgs, out: &mut dyn Write) -> Result<CliOutcom
 
 fn bench_workload(workload: &Workload, with_properties: bool) -> Result<Value, CliError> {
     let name = if with_properties { "with its properties" } else { "without properties" };
-    bench_throughput(&format!("{}, {name}", workload.name), workload.description, || {
-        Ok(workload.run(with_properties)?)
-    })
+    bench_throughput(
+        &format!("{}, {name}", workload.name),
+        workload.description,
+        THROUGHPUT_DURATION_US,
+        || Ok(workload.run(with_properties)?),
+    )
 }
 
 fn bench_throughput(
     name: &str,
     description: &str,
+    duration_us: u64,
     make: impl Fn() -> Result<Run, CliError>,
 ) -> Result<Value, CliError> {
     let bar = progress::bar(ROUNDS as u64, "speed");
@@ -95,7 +107,7 @@ fn bench_throughput(
         // Reuse the previous round's memory, as a long-running process would.
         drop(last.take());
         let mut run = make()?;
-        let (_, time) = timed(|| run.play_until(THROUGHPUT_DURATION_US, u64::MAX));
+        let (_, time) = timed(|| run.play_until(duration_us, u64::MAX));
         durations.push(time);
         last = Some(run);
         bar.inc(1);
@@ -109,7 +121,7 @@ fn bench_throughput(
     Ok(json!({
         "bench": name,
         "about": description,
-        "simulated_us": THROUGHPUT_DURATION_US,
+        "simulated_us": duration_us,
         "messages": world.messages_sent(),
         "steps": world.steps(),
         "fingerprint": format_fingerprint(world.fingerprint()),

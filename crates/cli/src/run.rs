@@ -48,6 +48,8 @@ pub(crate) fn execute(args: &RunArgs, out: &mut dyn Write) -> Result<CliOutcome,
     let spec = build_spec(args)?;
     let until_us = end_time_us(&spec, args.until)?;
     let mut session = faultscope_labs::open_spec(&spec)?;
+    // The cursor of a counterexample is where it fails, which may be long after its last action.
+    let until_us = args.until.unwrap_or(until_us.max(session.now_us()));
     print_warnings(&mut session);
     let (last, is_complete) = play(&mut session, until_us);
     if args.from.is_some_and(|from_us| from_us > until_us) {

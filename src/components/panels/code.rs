@@ -130,7 +130,7 @@ impl Component for CodePanel {
                 contents.draft.replace(text, contents.task.starter);
             }
             Msg::Run if contents.foreign.is_some() || self.set_own_program(&mut spec, &contents.text) => {
-                show(&spec)
+                show(&spec);
             }
             Msg::Run => {}
             Msg::ShowSolution => {

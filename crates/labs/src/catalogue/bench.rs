@@ -36,10 +36,17 @@ pub static WORKLOADS: &[Workload] = &[
     },
 ];
 
+/// The workload of the JavaScript interpreter. It is too slow for the benchmarks that take a million steps.
+pub static PROGRAM_WORKLOAD: Workload = Workload {
+    name: "playground",
+    description: "the reference broadcast program on five servers, ten requests each simulated second",
+    spec: "playground:broadcast;r1;s1;code=solution",
+};
+
 impl Workload {
     /// Returns the workload called `name`, if any.
     pub fn by_name(name: &str) -> Option<&'static Self> {
-        WORKLOADS.iter().find(|workload| workload.name == name)
+        WORKLOADS.iter().chain([&PROGRAM_WORKLOAD]).find(|workload| workload.name == name)
     }
 
     /// Creates the run in its initial state, with or without the lab's properties.

@@ -248,7 +248,7 @@ struct SkipMonitor {
 fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     // A crash can keep a record's result and offset on disk but lose the note that announces them.
     let crashed = step.node.filter(|_| step.kind == StepKind::Crash).and_then(|id| world.node(id));
-    if let Some(Stable::Consumer(app_state)) = crashed.and_then(|node| node.durable()) {
+    if let Some(Stable::Consumer(app_state)) = crashed.and_then(Node::durable) {
         for (&partition, &offset) in &app_state.offsets {
             let next = monitor.next.entry(partition).or_default();
             *next = offset.max(*next);
