@@ -11,9 +11,10 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, NodeId, Protocol};
 use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
 
+use crate::lab::code_setting;
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
-use crate::lab::{code_setting, text_setting};
 use crate::strings;
 
 /// The unit of a numeric setting.
