@@ -39,8 +39,6 @@ const SCALING_STEPS: u64 = 400_000;
 const PROGRAM_DURATION_US: u64 = 20_000_000;
 /// The highest acceptable cost per step of a whole run, as a percentage of that of its first tenth.
 const MAX_GROWTH_PERCENT: u64 = 150;
-/// The virtual time for which a JavaScript program is measured, in microseconds.
-const PROGRAM_DURATION_US: u64 = 20_000_000;
 /// The highest acceptable cost per step, as a percentage of that of the first lab's default variant.
 const MAX_RELATIVE_COST_PERCENT: u64 = 300;
 /// The highest acceptable memory use of one run.
