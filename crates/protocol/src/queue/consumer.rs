@@ -176,6 +176,11 @@ impl Consumer {
         if epoch == 0 && self.epoch > 0 {
             // The session expired and the partitions were revoked, so rejoin.
             (self.epoch, self.owned) = (0, VecMap::new());
+            // A batch that is committed after rejoining would be fetched again from the older offset.
+            if self.phase == Phase::Committing && fx.params().commits == CommitMode::Before {
+                fx.cancel_timer(Timer::Request);
+                self.finish_poll(fx);
+            }
             return self.send_heartbeat(false, fx);
         }
         if epoch <= self.epoch || (self.epoch == 0 && self.polls.is_empty()) {
