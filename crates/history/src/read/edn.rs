@@ -50,7 +50,7 @@ fn to_value(edn: &Edn<'_>) -> Value {
 
 /// Copies the first form of `source`, keeping its line breaks. Returns it and its length in `source`.
 fn rewrite_form(source: &str) -> Result<(String, usize), ReadErrorKind> {
-    let (mut form, mut rest, mut depth) = (String::with_capacity(128), source, 0_usize);
+    let (mut form, mut rest, mut closers) = (String::with_capacity(128), source, Vec::new());
     loop {
         let first = rest.chars().next().ok_or(ReadErrorKind::Unclosed)?;
         let mut is_prefix = false;
@@ -68,8 +68,15 @@ fn rewrite_form(source: &str) -> Result<(String, usize), ReadErrorKind> {
             }
             _ if is_delimiter(first) => {
                 match first {
-                    '(' | '[' | '{' => depth += 1,
-                    ')' | ']' | '}' => depth = depth.saturating_sub(1),
+                    '(' => closers.push(')'),
+                    '[' => closers.push(']'),
+                    '{' => closers.push('}'),
+                    ')' | ']' | '}' => {
+                        // The damage is in this form, although the mismatch may come many lines later.
+                        if closers.pop().is_some_and(|closer| closer != first) {
+                            return Err(ReadErrorKind::Unclosed);
+                        }
+                    }
                     _ => is_prefix = true,
                 }
                 form.push(first);
@@ -86,10 +93,10 @@ fn rewrite_form(source: &str) -> Result<(String, usize), ReadErrorKind> {
             }
         };
         rest = &rest[length..];
-        if depth > MAX_DEPTH {
+        if closers.len() > MAX_DEPTH {
             return Err(ReadErrorKind::Syntax(excerpt(source)));
         }
-        if depth == 0 && !is_prefix {
+        if closers.is_empty() && !is_prefix {
             return Ok((form, source.len() - rest.len()));
         }
     }

@@ -89,6 +89,7 @@ fn damage_is_reported_with_its_line() {
     for (first, second, kind) in [
         (edn, "{:process 0 :type :ok :f :write :value 1\n{:process 1}", Unclosed),
         (edn, "{:process 0 :type :ok :f :write :value \"1}", Unclosed),
+        (edn, "{:process 0 :type :ok :f :cas :value [1 2}\n{:process 1}\n]", Unclosed),
         (edn, "{:process 0 :value 1x}", Syntax("{:process 0 :value 1x}".into())),
         (edn, "]", Syntax("]".into())),
         (edn, "garbage", NotAnOperation("garbage".into())),
