@@ -41,9 +41,9 @@ const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 /// Uncompressed size from which code shared by only some labs gets its own file.
 const MIN_SHARED_FILE_BYTES: u64 = 20_000;
 
-/// Files of which each lab needs only a part. They are divided so that the largest labs download only theirs.
+/// Files of which each lab needs only a part. Each is divided in two, so that the largest labs skip one half.
 const MIXED_FILES: [&str; 2] = ["labs", "more"];
-/// The number of such labs. Each doubles the number of files.
+/// The number of such labs. Dividing the files further costs more in compression than it saves.
 const LARGEST_LAB_COUNT: usize = 2;
 
 /// The fragments that each chunk needs.
@@ -76,8 +76,8 @@ pub(crate) fn bundle(
     let largest = largest_labs(&bytes);
     for (fragment, chunks) in &needed_by {
         let mut file = bundle_name(chunks, bytes[chunks] >= MIN_SHARED_FILE_BYTES);
-        if MIXED_FILES.contains(&file.as_str()) {
-            file.extend(largest.iter().filter(|lab| chunks.contains(*lab)).map(|lab| format!("-{lab}")));
+        if MIXED_FILES.contains(&file.as_str()) && largest.iter().any(|lab| chunks.contains(lab)) {
+            file.push_str("-largest");
         }
         files.entry(file.clone()).or_default().push(fragment);
         file_of.insert(fragment, file);
