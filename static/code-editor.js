@@ -20,6 +20,8 @@ globalThis.faultscopeEditor = (parent, onInput) => {
       Esc: () => parent.nextElementSibling.querySelector('button').focus(),
     },
   });
+  // A scrollable region must be reachable by keyboard.
+  editor.getScrollerElement().tabIndex = 0;
   let isUpdating = false;
   let mark = '';
   let markedLine;

@@ -54,7 +54,7 @@ fn find_bug(page: &mut Page) -> String {
 }
 
 fn bug_is_found_and_the_solution_passes() {
-    let mut page = open("unique-ids");
+    let mut page = open("unique-ids;r1;s1;clients=2;think_us=100000-200000");
     assert!(find_bug(&mut page).contains("Duplicate id"));
     assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 3);
     page.wait_for("document.querySelector('.violations li')");

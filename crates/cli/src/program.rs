@@ -8,9 +8,9 @@ use std::path::Path;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::analysis::shrink::ShrunkRun;
-use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{code_setting, linearizability};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{import, link};
 use faultscope_sim::RunSpec;
@@ -127,6 +127,9 @@ impl LevelReport {
             let mut short = run.clone();
             short.settings.retain(|(key, _)| key != code_setting::KEY);
             writeln!(out, "  replay: faultscope run '{short}' --node {file}")?;
+            if *property == linearizability::STRINGS.id {
+                writeln!(out, "  explain: faultscope history --run '{short}' --node {file}")?;
+            }
         }
         writeln!(out, "  #{}", link::encode_link(run))
     }

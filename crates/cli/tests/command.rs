@@ -932,7 +932,8 @@ fn programs_are_checked_explained_and_graded() {
     {
         std::fs::write(format!("{folder}/{name}"), text).unwrap();
     }
-    let grades = stdout_of(&["grade", &folder, "--goal", "playground:echo", "--level", "none"]);
+    let grades = invoke(&["grade", &folder, "--goal", "playground:echo", "--level", "none"]).stdout;
+    let grades = utf8(&grades);
     let results: Vec<&str> = grades.lines().filter_map(|line| line.split('\t').nth(1)).collect();
     assert_eq!(results, ["reached", "missed", "refused"], "{grades}");
 }

@@ -5,8 +5,9 @@ mod draft;
 
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, describe_action};
 use faultscope_framework::lab::schema::SettingValue;
+use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use serde_json::Value;
@@ -34,6 +35,9 @@ extern "C" {
     #[wasm_bindgen(method)]
     fn update(this: &Editor, text: &str, label: &str, is_read_only: bool, line: u32, is_error: bool);
 }
+
+/// The number of actions that are listed. A shrunk run rarely has more.
+const MAX_LISTED_ACTIONS: usize = 8;
 
 /// The node API: each signature and its description.
 const API: [(&str, LocalizedText); 13] = [
@@ -193,6 +197,7 @@ impl Component for CodePanel {
                 }
                 // Children are matched by position, so their number must not change, or the editor would move.
                 { search.map(|search| search.view(lang)).unwrap_or_default() }
+                { action_list(&session, ctx.props()) }
                 { call_view(current_call(&session, contents.task), session.step(), lang) }
             </section>
         }
@@ -326,6 +331,17 @@ fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
             { replace("code-back", strings::CODE_BACK, contents.draft.source().unwrap_or_else(|| task.starter.to_owned())) }
         </>
     }
+}
+
+/// Renders the run's first faults and repairs, each of which moves the cursor to its time.
+fn action_list(session: &Session, props: &PanelProps) -> Html {
+    let items = session.run().actions().iter().take(MAX_LISTED_ACTIONS).map(|scheduled| {
+        let at_us = scheduled.time.at_us;
+        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
+        let label = format!("{} {}", format_seconds(at_us), describe_action(&scheduled.action, props.lang));
+        html! { <button type="button" class="text-btn" {onclick}>{ label }</button> }
+    });
+    html! { <div class="code-actions code-faults">{ for items }</div> }
 }
 
 /// Renders the handler that ran at the cursor, with its log and error.

@@ -37,13 +37,15 @@ pub(super) enum Call {
     Init,
     OnMessage(NodeId, Arc<str>),
     OnTimer(Arc<str>),
+    /// `onMessage` with the `topology` request, if that has failed.
+    Topology,
 }
 
 impl Call {
     pub(super) const fn handler(&self) -> &'static str {
         match self {
             Self::Init => "init",
-            Self::OnMessage(..) => "onMessage",
+            Self::OnMessage(..) | Self::Topology => "onMessage",
             Self::OnTimer(_) => "onTimer",
         }
     }
@@ -63,6 +65,9 @@ impl Server {
         if params.challenge == Challenge::Broadcast && server.failure().is_none() {
             let event = Event::Message { src: SETUP_CLIENT, body: &grid_topology(&node_ids) };
             server.process = server.process.handle(now_us, &event);
+            if server.failure().is_some() {
+                server.call = Call::Topology;
+            }
             server.apply_effects(fx);
         }
         server

@@ -120,6 +120,7 @@ fn subtle_flaws_are_found() {
     for (id, old, new, level, property) in [
         ("echo", "echo: msg.body.echo", "echo: 'other'", FaultLevel::None, "valid-replies"),
         ("echo", "msg.body.type === 'echo'", "node.now() < 4000", Loss, "responsive"),
+        ("unique-ids", "${node.state.count}", "${Date.now()}", FaultLevel::None, "unique"),
         ("unique-ids", "${node.id}-", "", FaultLevel::None, "unique"),
         ("broadcast", "messages.filter((it) => !known.includes(it))", "messages", Loss, "integrity"),
         ("broadcast", "if (peers.length > 0) node.setTimer('retry', RETRY_MS);", "", Partitions, "delivered"),
@@ -165,6 +166,13 @@ fn errors_name_node_line_and_step() {
 }
 
 #[test]
+fn error_in_the_topology_handler_is_not_blamed_on_init() {
+    let source = "export function onMessage(node, msg) { msg.body.missing.n1; }";
+    let shrunk = assert_fails("broadcast", source, FaultLevel::None, "no-errors").shrink();
+    assert!(fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En).contains("in onMessage"));
+}
+
+#[test]
 fn message_storm_is_stopped() {
     let source = "export function onMessage(node) { for (const id of node.nodeIds) node.send(id, { type: 'storm' }); }";
     let mut session = Session::open(&LAB, &spec("echo", source)).unwrap();
@@ -200,7 +208,7 @@ fn module_variables_survive_seeking_and_branching() {
 fn runs_are_unchanged() {
     for (id, fingerprints) in [
         ("echo", ["46505c07b6bf677d", "20658c7b4577ab1e"]),
-        ("unique-ids", ["ceeda00c02d913ab", "15ebe4b8527c1fe2"]),
+        ("unique-ids", ["5ab6832e8a01c2c7", "40fdb212a8ae64dc"]),
         ("broadcast", ["095b15e74deb3f72", "e634e59eae4c391b"]),
         ("g-counter", ["8b266bff1e233485", "612d1f51fe36477b"]),
         ("leader-election", ["6b418f1d0fa64fbe", "2bd1b9d3df965a5a"]),

@@ -131,11 +131,12 @@ pub(super) static ALL: &[&dyn Variant] = &[
         UniqueIds, UNIQUE_IDS, "unique-ids", TASK_UNIQUE_IDS, "generate → generate_ok {id}",
         claims: ["available", "unique", "responsive"],
         commands: [GENERATE()],
-        preset: &[],
+        // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
+        preset: &[(setting::CLIENTS.key, "3"), (setting::THINK_US.key, "10ms-60ms")],
     ),
     challenge!(
         Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
-        "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology} → topology_ok",
+        "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
         claims: ["available", "integrity", "delivered"],
         commands: [BROADCAST(), READ()],
         preset: &[(setting::SERVERS.key, "5")],
@@ -170,6 +171,7 @@ fn handler_call(world: &faultscope_sim::World, step: &faultscope_sim::Step) -> O
     let (node, server) = current.or_else(|| servers().find(|(_, server)| server.failure().is_some()))?;
     let argument = match &server.call {
         Call::Init => String::new(),
+        Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),
         Call::OnMessage(from, body) => format!(r#"{{"src":"{from}","body":{}}}"#, abbreviate(body, 400)),
         Call::OnTimer(name) => name.to_string(),
     };

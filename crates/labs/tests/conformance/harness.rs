@@ -11,7 +11,15 @@ use libtest_mimic::{Arguments, Trial};
 
 /// The checks that also run for the playground. The others assume built-in protocols, or simulate more steps than an
 /// interpreter can; `src/playground/tests.rs` covers its verdicts.
-const CODING_LAB_CHECKS: &[&str] = &["controls::", "layout::", "lessons_and_traces::", "translations::"];
+const CODING_LAB_CHECKS: &[&str] = &[
+    "controls::controls",
+    "layout::",
+    "lessons_and_traces::",
+    "translations::every",
+    "translations::labs",
+    "translations::properties",
+    "translations::settings",
+];
 
 /// A test function with its full path. It fails by panicking.
 #[derive(Clone, Copy)]

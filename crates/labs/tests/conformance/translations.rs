@@ -41,7 +41,11 @@ fn is_id(word: &str) -> bool {
 }
 
 fn labs_and_variants_are_translated(lab: &'static Lab) {
-    assert_eq!(LABS.iter().filter(|other| other.id == lab.id).count(), 1, "lab ids should be unique");
+    assert_eq!(
+        faultscope_labs::all_labs().filter(|other| other.id == lab.id).count(),
+        1,
+        "lab ids should be unique"
+    );
     let mut ids = BTreeSet::new();
     for variant in variants(lab) {
         let name = qualified_name(lab, variant);

@@ -6,8 +6,10 @@ use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::PropertyVerdict;
+use crate::analysis::verdict::explain_verdict;
 use crate::lab::Correctness;
 use crate::lab::i18n::Lang;
+use crate::lab::request_liveness::StallReason;
 use crate::lab::units::format_millis;
 use crate::strings;
 
@@ -16,7 +18,12 @@ impl CauseSearch {
     pub fn describe_violation(&self, lang: Lang) -> String {
         match self.verdict.evidence() {
             Some(evidence) => self.session.lab().describe_evidence(self.id, evidence, lang),
-            None => self.verdict.reason(lang).unwrap_or_default(),
+            None => {
+                let property = self.session.properties().iter().find(|property| property.id == self.id);
+                let obligation =
+                    property.and_then(|it| StallReason::from_obligation(self.session.variant(), it));
+                explain_verdict(&self.verdict, obligation.as_ref(), lang).unwrap_or_default()
+            }
         }
     }
 
