@@ -47,9 +47,21 @@ fn spec_with(challenge: &str, source: &str) -> String {
     format!("{LAB}:{challenge};r1;s1;code={}", code_setting::encode(source).unwrap())
 }
 
+/// Waits until `condition` is truthy. The timeout applies to each run of the search, not to all of them.
+fn wait_for_search(page: &mut Page, condition: &str) {
+    let progress = "(document.querySelector('.bug-search')?.textContent ?? '')";
+    loop {
+        let before = page.eval(progress);
+        page.wait_for(&format!("{condition} || {progress} !== {before}"));
+        if page.eval(&format!("Boolean({condition})")) == true {
+            return;
+        }
+    }
+}
+
 fn find_bug(page: &mut Page) -> String {
     page.click(".code-find");
-    page.wait_for("document.querySelector('.bug-search .found')");
+    wait_for_search(page, "document.querySelector('.bug-search .found')");
     text_content(page, ".bug-search .found")
 }
 
@@ -63,7 +75,7 @@ fn bug_is_found_and_the_solution_passes() {
 
     page.click(".code-solution");
     page.click(".code-find");
-    page.wait_for("document.querySelectorAll('.bug-search .pass').length === 4");
+    wait_for_search(&mut page, "document.querySelectorAll('.bug-search .pass').length === 4");
     assert!(text_content(&mut page, ".bug-search").contains("messages per operation"));
     page.finish();
 }
