@@ -178,6 +178,9 @@ mod tests {
             ),
             ("icon.svg", "<svg/>"),
             (css::FILE_NAME, "a{b: c}"),
+            (playground::EDITOR_STYLE_FILE, "d{e: f}"),
+            (playground::EDITOR_SCRIPT_FILE, "edit()"),
+            (playground::INTERPRETER_FILE, "\0asm"),
             ("faultscope-page.js", "export { init as default };\n"),
             ("worker.js", "answer();\n"),
             ("faultscope-page_bg.wasm", "\0asm"),
@@ -190,7 +193,9 @@ mod tests {
         let page = fs::read_to_string(site.join(FILE_NAME)).unwrap();
         for snippet in [
             "default-src 'none'",
-            "<style>a{b: c}</style>",
+            "<style>a{b: c}d{e: f}</style>",
+            "id=\"editor\">edit()",
+            "id=\"interpreter\">H4sI",
             "{\"lessons/a.json\":\"\\u003c/script> \\u003c!-- 一\",\"search-index.txt\":\"lab\"}",
             "first()",
             "id=\"program\">H4sI",

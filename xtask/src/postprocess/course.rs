@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn course_covers_every_lab() {
+    fn course_covers_every_protocol_lab() {
         let root = workspace::root();
         let source = fs::read_to_string(root.join(SOURCE)).unwrap();
         let entries = parse(&source).unwrap();
@@ -245,6 +245,8 @@ mod tests {
             .map(|entry| entry.unwrap())
             .filter(|entry| entry.path().join("lessons").is_dir())
             .map(|entry| entry.file_name().to_string_lossy().into_owned())
+            // The course teaches the built-in protocols, and the playground has none.
+            .filter(|lab| lab != "playground")
             .collect();
         listed.sort_unstable();
         folders.sort_unstable();
