@@ -143,7 +143,13 @@ fn update_applies_atomically_after_old_tabs_close() {
     page.wait_for("window.other.closed");
 
     reload(&mut page);
-    page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits === false)");
+    let is_active = "(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits === false)";
+    // On a slow machine the page is still fetching previews when the update tries to activate. The browser may then
+    // defer activation until the old worker is idle, which can take longer than one wait allows.
+    for page_age_ms in [25_000, 50_000] {
+        page.wait_for(&format!("{is_active} || performance.now() > {page_age_ms}"));
+    }
+    page.wait_for(is_active);
     page.wait_for("document.querySelector('meta[name=newer]')");
     page.wait_for_app();
     assert_eq!(is_updated(&mut page), (true, true), "all files should come from the new version");
