@@ -16,27 +16,28 @@ NODE_PATH=$dir/node_modules node -e '
     const A = require("@automerge/automerge");
     const replica = (name) => A.init(name.repeat(32));
     const create = (doc) => A.change(doc, (draft) => { draft.likes = new A.Counter(0); });
-    const count = (doc, by) => A.change(doc, (draft) => { draft.likes.increment(by); });
-    const shown = (doc) => doc.likes.value;
-    const loaded = (doc) => shown(A.load(A.save(doc)));
+    const increment = (doc, by) => A.change(doc, (draft) => { draft.likes.increment(by); });
+    const read = (doc) => doc.likes.value;
+    const readAfterReload = (doc) => read(A.load(A.save(doc)));
 
     // Two replicas count to 3 and 4 and merge. The first then increments, and the second receives the change.
-    function story(title, first, second) {
-        first = count(first, 3);
-        second = count(second, 4);
+    function runScenario(title, first, second) {
+        first = increment(first, 3);
+        second = increment(second, 4);
         first = A.merge(first, second);
         second = A.merge(second, first);
-        const met = [shown(first), loaded(first)];
-        first = count(first, 1);
+        const merged = [read(first), readAfterReload(first)];
+        first = increment(first, 1);
         second = A.merge(second, first);
-        const later = [shown(first), loaded(first), shown(second), loaded(second)];
-        console.log(`${title}: they meet: shown ${met[0]}, loaded ${met[1]}; one more: shown ${later[0]}, ` +
-            `loaded ${later[1]}; on the second: shown ${later[2]}, loaded ${later[3]}`);
-        return [...met, ...later].join(" ");
+        const incremented = [read(first), readAfterReload(first), read(second), readAfterReload(second)];
+        console.log(`${title}: after the merge: ${merged[0]} (reloaded: ${merged[1]}); ` +
+            `after an increment: ${incremented[0]} (reloaded: ${incremented[1]}); ` +
+            `on the second replica: ${incremented[2]} (reloaded: ${incremented[3]})`);
+        return [...merged, ...incremented].join(" ");
     }
 
     const shared = create(replica("a"));
-    const one = story("created once", shared, A.clone(shared, "b".repeat(32)));
-    const two = story("created twice", create(replica("a")), create(replica("b")));
-    process.exit(one === "7 7 8 8 8 8" && two === "4 4 4 5 5 5" ? 0 : 1);
+    const createdOnce = runScenario("created once", shared, A.clone(shared, "b".repeat(32)));
+    const createdTwice = runScenario("created twice", create(replica("a")), create(replica("b")));
+    process.exit(createdOnce === "7 7 8 8 8 8" && createdTwice === "4 4 4 5 5 5" ? 0 : 1);
 '

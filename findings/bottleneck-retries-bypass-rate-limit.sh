@@ -13,11 +13,11 @@ npm install --prefix "$dir" --silent --no-audit --no-fund bottleneck@2.19.5 >&2 
 
 NODE_PATH=$dir/node_modules node -e '
     const Bottleneck = require("bottleneck");
-    const DISTANCE = 300;
+    const MIN_TIME = 300;
 
     // Sends four requests, as four calls or as one call with retries. Counts early requests and the quota used.
-    async function story(title, asRetries) {
-        const limiter = new Bottleneck({ minTime: DISTANCE, reservoir: 10 });
+    async function runScenario(title, asRetries) {
+        const limiter = new Bottleneck({ minTime: MIN_TIME, reservoir: 10 });
         const times = [];
         limiter.on("failed", () => (times.length < 4 ? 0 : null));
         const request = async () => {
@@ -25,15 +25,15 @@ NODE_PATH=$dir/node_modules node -e '
             if (asRetries && times.length < 4) throw new Error("too many requests");
         };
         await Promise.all(Array.from({ length: asRetries ? 1 : 4 }, () => limiter.schedule(request)));
-        const early = times.filter((time, i) => i > 0 && time - times[i - 1] < DISTANCE / 2).length;
-        const taken = 10 - (await limiter.currentReservoir());
-        console.log(`${title}: ${times.length} requests, ${early} too early, ${taken} counted`);
-        return [times.length, early, taken].join();
+        const early = times.filter((time, i) => i > 0 && time - times[i - 1] < MIN_TIME / 2).length;
+        const quotaUsed = 10 - (await limiter.currentReservoir());
+        console.log(`${title}: ${times.length} requests, ${early} too early, ${quotaUsed} counted`);
+        return [times.length, early, quotaUsed].join();
     }
 
     (async () => {
-        const calls = await story("four calls", false);
-        const retries = await story("one call, three retries", true);
+        const calls = await runScenario("four calls", false);
+        const retries = await runScenario("one call, three retries", true);
         process.exit(calls === "4,0,4" && retries === "4,3,1" ? 0 : 1);
     })();
 '

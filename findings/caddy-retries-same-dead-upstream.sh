@@ -24,10 +24,10 @@ import socket
 for listener in [socket.create_server(("127.0.0.1", 0)) for _ in range(6)]:
     print(listener.getsockname()[1])')
 policy() {
-    printf 'http://127.0.0.1:%s {\nreverse_proxy %s {\n' "$1" "$behind"
+    printf 'http://127.0.0.1:%s {\nreverse_proxy %s {\n' "$1" "$upstreams"
     printf 'lb_try_duration 2s\nlb_policy %s\n%s\n}\n}\n' "$2" "$3"
 }
-behind="127.0.0.1:$6 127.0.0.1:$5"
+upstreams="127.0.0.1:$6 127.0.0.1:$5"
 {
     printf '{\nadmin off\n}\nhttp://127.0.0.1:%s {\nrespond hello\n}\n' "$5"
     policy "$1" first ''
@@ -45,8 +45,8 @@ import sys
 import time
 
 
-def ask(port, number):
-    """Returns whether the given client receives a response."""
+def request(port, number):
+    """Returns whether the given client receives a successful response."""
     for _ in range(100):
         client = http.client.HTTPConnection("127.0.0.1", port, source_address=(f"127.0.0.{number}", 0))
         try:
@@ -60,7 +60,7 @@ def ask(port, number):
 served = []
 with concurrent.futures.ThreadPoolExecutor(20) as clients:
     for port, policy in zip(sys.argv[1:], ["first", "ip_hash", "round_robin", "first with fail_duration"]):
-        served.append(sum(clients.map(lambda number: ask(int(port), number), range(2, 22))))
-        print(f"{policy}: {served[-1]} of 20 clients get an answer")
+        served.append(sum(clients.map(lambda number: request(int(port), number), range(2, 22))))
+        print(f"{policy}: {served[-1]} of 20 clients receive a successful response")
 sys.exit(not (served[0] == 0 and 0 < served[1] < 20 and min(served[2:]) > 15))
 PY

@@ -23,7 +23,7 @@ library=$(echo "$dir"/usr/lib/*-linux-gnu)
 LD_LIBRARY_PATH=$library "$dir/usr/bin/redis-server" --port "$port" --bind 127.0.0.1 --save '' > "$dir/log" &
 server=$!
 
-cat > "$dir/story.py" <<'PY'
+cat > "$dir/scenario.py" <<'PY'
 import os
 import signal
 import subprocess
@@ -40,57 +40,61 @@ app = celery.Celery(broker=f"redis://127.0.0.1:{port}")
 workers = []
 
 
-def until(condition):
-    end = time.monotonic() + 20
+def wait_until(condition):
+    deadline = time.monotonic() + 20
     while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError("the story did not get this far")
+        if time.monotonic() > deadline:
+            raise TimeoutError("timed out waiting for a condition")
         time.sleep(0.1)
 
 
 @app.task(name="step")
 def step(number):
-    store.rpush("begun", number)
-    until(lambda: store.exists("may end"))
+    store.rpush("started", number)
+    wait_until(lambda: store.exists("may finish"))
 
 
-def start(ahead):
-    command = f"-m celery -A story worker --concurrency 1 --prefetch-multiplier {ahead} --without-mingle --without-gossip"
+def start_worker(prefetch):
+    command = (
+        f"-m celery -A scenario worker --concurrency 1 --prefetch-multiplier {prefetch}"
+        " --without-mingle --without-gossip"
+    )
     quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
     workers.append(subprocess.Popen([sys.executable, *command.split()], start_new_session=True, **quiet))
 
 
-def stop():
+def stop_worker():
     workers[0].terminate()  # Warm shutdown.
     time.sleep(1.5)
-    store.set("may end", 1)
+    store.set("may finish", 1)
     workers[0].wait(20)
     workers.clear()
 
 
-def story(ahead, restarts):
+def run_scenario(prefetch, restarts):
     store.flushall()
     for number in range(1, 9):
         step.delay(number)
-    start(ahead)
-    until(lambda: store.exists("begun") and store.llen("celery") <= 7 - ahead)
+    start_worker(prefetch)
+    wait_until(lambda: store.exists("started") and store.llen("celery") <= 7 - prefetch)
     if restarts:
         time.sleep(0.5)
-        stop()
-        start(ahead)
-    store.set("may end", 1)
-    until(lambda: store.llen("begun") >= 8)
+        stop_worker()
+        start_worker(prefetch)
+    store.set("may finish", 1)
+    wait_until(lambda: store.llen("started") >= 8)
     os.killpg(workers[0].pid, signal.SIGKILL)
     workers.pop().wait()
-    until(lambda: store.info("clients")["blocked_clients"] == 0)  # Or it would consume a task of the next scenario.
-    order = b" ".join(store.lrange("begun", 0, -1)).decode()
-    print(f"{ahead} fetched ahead, {'restart during task 1' if restarts else 'no restart'}: {order}")
+    # A connection left by the killed worker would consume a task of the next scenario.
+    wait_until(lambda: store.info("clients")["blocked_clients"] == 0)
+    order = b" ".join(store.lrange("started", 0, -1)).decode()
+    print(f"prefetch multiplier {prefetch}, {'restart during task 1' if restarts else 'no restart'}: {order}")
     return order
 
 
 def main():
-    seen = story(4, False), story(4, True), story(1, True)
-    return seen == ("1 2 3 4 5 6 7 8", "1 5 4 3 2 6 7 8", "1 2 3 4 5 6 7 8")
+    observed = run_scenario(4, False), run_scenario(4, True), run_scenario(1, True)
+    return observed == ("1 2 3 4 5 6 7 8", "1 5 4 3 2 6 7 8", "1 2 3 4 5 6 7 8")
 
 
 if __name__ == "__main__":
@@ -103,4 +107,4 @@ if __name__ == "__main__":
         for worker in workers:
             os.killpg(worker.pid, signal.SIGKILL)
 PY
-PORT=$port PYTHONPATH=$dir:$dir/python python3 "$dir/story.py"
+PORT=$port PYTHONPATH=$dir:$dir/python python3 "$dir/scenario.py"

@@ -17,39 +17,40 @@ trap 'rm -rf "$dir"' EXIT
         libnl-3-200 libnl-route-3-200 librdmacm1
     for package in *.deb; do dpkg-deb -x "$package" .; done
 ) >&2 || exit 2
-for folder in "$dir"/usr/lib/*-linux-gnu "$dir"/usr/lib/*-linux-gnu/ceph "$dir"/lib/*-linux-gnu; do
-    LD_LIBRARY_PATH=${LD_LIBRARY_PATH:-}:$folder
+for subdir in "$dir"/usr/lib/*-linux-gnu "$dir"/usr/lib/*-linux-gnu/ceph "$dir"/lib/*-linux-gnu; do
+    LD_LIBRARY_PATH=${LD_LIBRARY_PATH:-}:$subdir
 done
 export LD_LIBRARY_PATH
 cd "$dir"
 crush() { usr/bin/crushtool "$@"; }
 
-# Prints the replica placement of 10,000 objects as "object disk" lines: places MAP OPTION...
+# Prints the replica placement of 10,000 objects as "object disk" lines: placement MAP OPTION...
 # Uses a file because a slow pipe loses some of crushtool's output.
-places() {
+placement() {
     map=$1
     shift
     crush -i "$map" --test --rule 0 --num-rep 3 --min-x 0 --max-x 9999 --show-mappings "$@" > mappings 2>&1
     tr '[,]' '   ' < mappings | awk '/^CRUSH rule/ { for (i = 6; i <= NF; i++) print $5, $i }' | sort
 }
-moved() { comm -13 "$1" "$2" | wc -l; }
+count_moved() { comm -13 "$1" "$2" | wc -l; }
 
 {
-    crush --build --num_osds 12 -o whole host straw2 2 root straw2 0
-    crush -i whole --remove-item osd.0 -o removed
-    crush -i whole --reweight-item osd.0 0 -o weightless
+    crush --build --num_osds 12 -o original host straw2 2 root straw2 0
+    crush -i original --remove-item osd.0 -o removed
+    crush -i original --reweight-item osd.0 0 -o reweighted
 } > log 2>&1
-places whole > at-first
-places whole --weight 0 0 > out
-places removed > gone
-places weightless > light
+placement original > initial
+placement original --weight 0 0 > after-out
+placement removed > after-removal
+placement reweighted > after-reweight
 
-held=$(grep -c ' 0$' at-first)
-first=$(moved at-first out)
-second=$(moved out gone)
-once=$(moved at-first light)
-after=$(moved light gone)
-echo "disk 0 holds $held of $(wc -l < at-first) copies"
-echo "marked out: $first copies move; removed after that: $second more"
-echo "weight 0 in the map: $once copies move; removed after that: $after more"
-[ "$first" -eq "$held" ] && [ "$second" -gt "$first" ] && [ "$once" -lt $((first + second)) ] && [ "$after" -eq 0 ]
+stored=$(grep -c ' 0$' initial)
+moved_by_out=$(count_moved initial after-out)
+moved_by_removal=$(count_moved after-out after-removal)
+moved_by_reweight=$(count_moved initial after-reweight)
+moved_by_late_removal=$(count_moved after-reweight after-removal)
+echo "disk 0 holds $stored of $(wc -l < initial) replicas"
+echo "marked out: $moved_by_out replicas move; then removed: $moved_by_removal more"
+echo "weight 0 in the map: $moved_by_reweight replicas move; then removed: $moved_by_late_removal more"
+[ "$moved_by_out" -eq "$stored" ] && [ "$moved_by_removal" -gt "$moved_by_out" ] &&
+    [ "$moved_by_reweight" -lt $((moved_by_out + moved_by_removal)) ] && [ "$moved_by_late_removal" -eq 0 ]

@@ -24,19 +24,20 @@ owners() {
 }
 
 # Counts the keys whose owner differs between two lists.
-differing() {
+count_differences() {
     paste "$1" "$2" | awk '$1 != $2 { n++ } END { print n + 0 }'
 }
 
-owners random abcd > "$dir/one"
-owners random abcd > "$dir/two"
-owners uniform abcd > "$dir/even"
-owners uniform abcd > "$dir/even-again"
-owners uniform dcba > "$dir/even-reversed"
+owners random abcd > "$dir/random"
+owners random abcd > "$dir/random-again"
+owners uniform abcd > "$dir/uniform"
+owners uniform abcd > "$dir/uniform-again"
+owners uniform dcba > "$dir/uniform-reversed"
 
-chance=$(differing "$dir/one" "$dir/two")
-same_order=$(differing "$dir/even" "$dir/even-again")
-other_order=$(differing "$dir/even" "$dir/even-reversed")
-echo "keys of 10000 with two owners: by default $chance; uniform $same_order; uniform, other order $other_order"
+by_default=$(count_differences "$dir/random" "$dir/random-again")
+same_order=$(count_differences "$dir/uniform" "$dir/uniform-again")
+reverse_order=$(count_differences "$dir/uniform" "$dir/uniform-reversed")
+echo "keys (of 10000) whose owner differs between processes: default: $by_default; uniform: $same_order;" \
+    "uniform, reverse order: $reverse_order"
 
-[ "$chance" -gt 5000 ] && [ "$same_order" -eq 0 ] && [ "$other_order" -eq 10000 ]
+[ "$by_default" -gt 5000 ] && [ "$same_order" -eq 0 ] && [ "$reverse_order" -eq 10000 ]

@@ -12,7 +12,7 @@ dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 python3 -m pip install -qq --target "$dir/python" distributed==2026.11.0 dask==2026.11.0 >&2 || exit 2
 
-cat > "$dir/story.py" <<'PY'
+cat > "$dir/scenario.py" <<'PY'
 import logging
 import pathlib
 import sys
@@ -31,27 +31,27 @@ def fetch(log):
         raise OSError("connection lost")
 
 
-def story(client, title, **options):
+def run_scenario(client, title, **options):
     """Tries up to five times. Returns the submission count, the execution count and whether the task succeeded."""
     log = pathlib.Path(sys.argv[1], title.replace(" ", "-"))
-    tries, done = 0, False
-    while not done and tries < 5:
-        tries += 1
+    attempts, succeeded = 0, False
+    while not succeeded and attempts < 5:
+        attempts += 1
         try:
             client.submit(fetch, log, **options).result()
-            done = True
+            succeeded = True
         except OSError:
             time.sleep(0.2)
     runs = len(log.read_text())
-    print(f"{title}: submitted {tries} times, run {runs} times, {'done' if done else 'failed'}")
-    return tries, runs, done
+    print(f"{title}: submitted {attempts} times, run {runs} times, {'succeeded' if succeeded else 'failed'}")
+    return attempts, runs, succeeded
 
 
 if __name__ == "__main__":
     with LocalCluster(n_workers=1, processes=False, dashboard_address=None) as cluster, Client(cluster) as client:
-        plain = story(client, "a plain loop")
-        impure = story(client, "pure=False", pure=False)
-        retried = story(client, "retries=1", retries=1)
-    sys.exit((plain, impure, retried) != ((5, 1, False), (2, 2, True), (1, 2, True)))
+        default = run_scenario(client, "default options")
+        impure = run_scenario(client, "pure=False", pure=False)
+        retried = run_scenario(client, "retries=1", retries=1)
+    sys.exit((default, impure, retried) != ((5, 1, False), (2, 2, True), (1, 2, True)))
 PY
-PYTHONPATH=$dir/python python3 "$dir/story.py" "$dir"
+PYTHONPATH=$dir/python python3 "$dir/scenario.py" "$dir"

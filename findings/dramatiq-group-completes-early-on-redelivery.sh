@@ -24,7 +24,7 @@ library=$(echo "$dir"/usr/lib/*-linux-gnu)
 LD_LIBRARY_PATH=$library "$dir/usr/bin/redis-server" --port "$port" --bind 127.0.0.1 --save '' > "$dir/log" &
 server=$!
 
-cat > "$dir/story.py" <<'PY'
+cat > "$dir/scenario.py" <<'PY'
 import os
 import signal
 import subprocess
@@ -45,60 +45,63 @@ dramatiq.set_broker(broker)
 workers = []
 
 
-def until(condition):
-    end = time.monotonic() + 20
+def wait_until(condition):
+    deadline = time.monotonic() + 20
     while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError("the story did not get this far")
+        if time.monotonic() > deadline:
+            raise TimeoutError("timed out waiting for a condition")
         time.sleep(0.1)
 
 
 @dramatiq.actor
-def part(name):
-    store.incr(f"begun {name}")
-    while not store.exists(f"may end {name}"):
+def task(name):
+    store.incr(f"started {name}")
+    while not store.exists(f"may finish {name}"):
         time.sleep(0.1)
-    store.rpush("ended", name)
+    store.rpush("finished", name)
 
 
 @dramatiq.actor(queue_name="rest")
 def complete():
-    store.rpush("ended", "complete")
+    store.rpush("finished", "complete")
 
 
-def start(*queues):
-    code = f"import story, dramatiq, signal; dramatiq.Worker(story.broker, queues={set(queues)}).start(); signal.pause()"
+def start_worker(*queues):
+    code = (
+        "import scenario, dramatiq, signal; "
+        f"dramatiq.Worker(scenario.broker, queues={set(queues)}).start(); signal.pause()"
+    )
     workers.append(subprocess.Popen([sys.executable, "-c", code], start_new_session=True))
     return workers[-1]
 
 
-def story(title, pauses):
+def run_scenario(title, pauses):
     store.flushall()
-    group = dramatiq.group([part.message("a"), part.message("b").copy(queue_name="rest")])
+    group = dramatiq.group([task.message("a"), task.message("b").copy(queue_name="rest")])
     group.add_completion_callback(complete.message())
     group.run()
-    first = start("default")
-    until(lambda: store.exists("begun a"))
-    start("default", "rest")
-    until(lambda: store.exists("begun b"))
+    first = start_worker("default")
+    wait_until(lambda: store.exists("started a"))
+    start_worker("default", "rest")
+    wait_until(lambda: store.exists("started b"))
     if pauses:
         first.send_signal(signal.SIGSTOP)
-        until(lambda: store.get("begun a") == b"2")
+        wait_until(lambda: store.get("started a") == b"2")
         first.send_signal(signal.SIGCONT)
     for name in "ab":
-        store.set(f"may end {name}", 1)
+        store.set(f"may finish {name}", 1)
         time.sleep(4)
     while workers:
         workers[-1].kill()
         workers.pop().wait()
-    ended = b", ".join(store.lrange("ended", 0, -1)).decode()
-    print(f"{title}: {ended}")
-    return ended
+    finished = b", ".join(store.lrange("finished", 0, -1)).decode()
+    print(f"{title}: {finished}")
+    return finished
 
 
 def main():
-    seen = story("nobody pauses", False), story("the worker of a pauses", True)
-    return seen == ("a, b, complete", "a, a, complete, b, complete")
+    observed = run_scenario("no pause", False), run_scenario("worker paused during task a", True)
+    return observed == ("a, b, complete", "a, a, complete, b, complete")
 
 
 if __name__ == "__main__":
@@ -111,4 +114,4 @@ if __name__ == "__main__":
         for worker in workers:
             os.killpg(worker.pid, signal.SIGKILL)
 PY
-PORT=$port PYTHONPATH=$dir:$dir/python python3 "$dir/story.py"
+PORT=$port PYTHONPATH=$dir:$dir/python python3 "$dir/scenario.py"

@@ -19,38 +19,39 @@ trap 'test -z "$server" || kill "$server"; rm -rf "$dir"' EXIT
 ports=$(python3 -c '
 import socket
 sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
-print(*[one.getsockname()[1] for one in sockets])')
-clients=http://127.0.0.1:${ports% *}
-peers=http://127.0.0.1:${ports#* }
-"$dir/usr/bin/etcd" --data-dir "$dir/data" --listen-client-urls "$clients" --advertise-client-urls "$clients" \
-    --listen-peer-urls "$peers" --initial-advertise-peer-urls "$peers" --initial-cluster "default=$peers" \
+print(*[listener.getsockname()[1] for listener in sockets])')
+client_url=http://127.0.0.1:${ports% *}
+peer_url=http://127.0.0.1:${ports#* }
+"$dir/usr/bin/etcd" --data-dir "$dir/data" \
+    --listen-client-urls "$client_url" --advertise-client-urls "$client_url" \
+    --listen-peer-urls "$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster "default=$peer_url" \
     2> "$dir/log" &
 server=$!
-export ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$clients"
+export ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$client_url"
 etcdctl=$dir/usr/bin/etcdctl
 until "$etcdctl" endpoint health > "$dir/health" 2>&1; do
     kill -0 "$server" || exit 2
     sleep 0.2
 done
 
-# Writes to FILE whether WANTED can be acquired while HELD is held: lock HELD WANTED FILE
-lock() {
+# Writes to FILE whether WANTED can be acquired while HELD is held: probe_lock HELD WANTED FILE
+probe_lock() {
     "$etcdctl" lock "$1" -- sh -c "touch '$dir/$3-is-held'; sleep 12" &
     until [ -e "$dir/$3-is-held" ]; do sleep 0.1; done
-    if timeout 8 "$etcdctl" lock "$2" -- true 2>> "$dir/log"; then echo free; else echo waits; fi > "$dir/$3"
+    if timeout 8 "$etcdctl" lock "$2" -- true 2>> "$dir/log"; then echo free; else echo blocked; fi > "$dir/$3"
     wait
 }
 
-lock stock stock same & one=$!
-lock bills bills-17 beside & two=$!
-lock orders/17 orders above & three=$!
-lock parcels parcels/17 below & four=$!
-wait $one $two $three $four
+probe_lock stock stock same & same_pid=$!
+probe_lock bills bills-17 unrelated & unrelated_pid=$!
+probe_lock orders/17 orders parent & parent_pid=$!
+probe_lock parcels parcels/17 child & child_pid=$!
+wait $same_pid $unrelated_pid $parent_pid $child_pid
 read -r same < "$dir/same"
-read -r beside < "$dir/beside"
-read -r above < "$dir/above"
-read -r below < "$dir/below"
-echo "same name: $same; other name: $beside; a/17 is held, a: $above; a is held, a/17: $below"
+read -r unrelated < "$dir/unrelated"
+read -r parent < "$dir/parent"
+read -r child < "$dir/child"
+echo "same name: $same; different name: $unrelated; a while a/17 is held: $parent; a/17 while a is held: $child"
 
 "$etcdctl" elect shop/berlin anna > "$dir/elected" 2>> "$dir/log" &
 candidate=$!
@@ -58,6 +59,6 @@ until [ -s "$dir/elected" ]; do sleep 0.1; done
 leader=$(timeout 5 "$etcdctl" elect --listen shop 2>> "$dir/log" | sed -n 2p) || true
 kill "$candidate"
 wait "$candidate" || true
-echo "anna leads shop/berlin, nobody ran for shop; its leader is said to be: ${leader:-nobody}"
+echo "anna leads shop/berlin and shop has no candidates; reported leader of shop: ${leader:-none}"
 
-[ "$same $beside $above $below $leader" = "waits free waits free anna" ]
+[ "$same $unrelated $parent $child $leader" = "blocked free blocked free anna" ]

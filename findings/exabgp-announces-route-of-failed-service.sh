@@ -19,28 +19,33 @@ import sys
 alive = pathlib.Path(sys.argv[1])
 
 
-def story(*options):
+def run_scenario(*options):
     """Returns the commands sent to the BGP speaker when an announced service fails."""
     alive.touch()
     check = [sys.executable, "-m", "exabgp", "healthcheck", "--command", f"test -e {alive}", "--no-syslog"]
-    often = ["--interval", "0.5", "--fast-interval", "0.2", "--rise", "2", "--fall", "2"]
+    timing = ["--interval", "0.5", "--fast-interval", "0.2", "--rise", "2", "--fall", "2"]
     route = ["--ip", "192.0.2.10", "--no-ip-setup"]
     quiet = {"stdin": subprocess.DEVNULL, "stderr": subprocess.DEVNULL, "text": True}
-    told = []
-    with subprocess.Popen(check + often + route + list(options), stdout=subprocess.PIPE, **quiet) as checker:
+    commands = []
+    with subprocess.Popen(check + timing + route + list(options), stdout=subprocess.PIPE, **quiet) as checker:
         for line in checker.stdout:
-            order = line.strip().removeprefix("neighbor * ")
-            if order not in told:
-                told.append(order)
-            if len(told) == 2:
+            command = line.strip().removeprefix("neighbor * ")
+            if command not in commands:
+                commands.append(command)
+            if len(commands) == 2:
                 break
             alive.unlink(missing_ok=True)
         checker.terminate()
-    print(" ".join(options) or "as it comes", *told, sep="\n    ")
-    return told
+    print(" ".join(options) or "default options", *commands, sep="\n    ")
+    return commands
 
 
-up = "announce route 192.0.2.10/32 next-hop self med 100"
-plain, withdrawing = story(), story("--withdraw-on-down")
-sys.exit(not (plain == [up, up + "0"] and withdrawing[0] == up and withdrawing[1].startswith("withdraw")))
+announcement = "announce route 192.0.2.10/32 next-hop self med 100"
+default, withdrawing = run_scenario(), run_scenario("--withdraw-on-down")
+reproduced = (
+    default == [announcement, announcement + "0"]
+    and withdrawing[0] == announcement
+    and withdrawing[1].startswith("withdraw")
+)
+sys.exit(not reproduced)
 PY

@@ -46,7 +46,7 @@ import sys
 import time
 
 
-def ask(name):
+def resolve(name):
     """Resolves a name and returns the last octet of each address."""
     labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
     query = b"\0\1\1\0\0\1" + bytes(6) + labels + b"\0" + b"\0\1\0\1"
@@ -56,19 +56,19 @@ def ask(name):
         for _ in range(40):
             try:
                 client.send(query)
-                answer = client.recv(512)
+                response = client.recv(512)
                 break
             except OSError:  # The server has not started yet.
                 time.sleep(0.1)
         else:
             sys.exit(2)
-    count = answer[7]
-    records = [answer[len(query) + 16 * i :][:16] for i in range(count)]
-    numbers = sorted(record[-1] for record in records)
-    print(f"{name}: " + ", ".join(f"192.0.2.{number}" for number in numbers))
-    return numbers
+    count = response[7]
+    records = [response[len(query) + 16 * i :][:16] for i in range(count)]
+    octets = sorted(record[-1] for record in records)
+    print(f"{name}: " + ", ".join(f"192.0.2.{octet}" for octet in octets))
+    return octets
 
 
-answers = [ask(f"{name}.example.com") for name in ("one-dead", "two-dead", "two-dead-low")]
+answers = [resolve(f"{name}.example.com") for name in ("one-dead", "two-dead", "two-dead-low")]
 sys.exit(answers != [[1, 2], [1, 8, 9], [1]])
 PY

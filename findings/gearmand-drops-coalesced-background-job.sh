@@ -31,7 +31,7 @@ import time
 CAN_DO, SUBMIT, CREATED, GRAB, ASSIGNED, SUBMIT_BACKGROUND = 1, 7, 8, 9, 11, 18
 
 
-class Peer:
+class Connection:
     """A client or worker connection that uses the wire protocol directly."""
 
     def __init__(self):
@@ -43,35 +43,35 @@ class Peer:
                 time.sleep(0.1)
         sys.exit(2)
 
-    def say(self, kind, *words):
-        data = "\0".join(words).encode()
+    def send(self, kind, *arguments):
+        data = "\0".join(arguments).encode()
         self.socket.sendall(b"\0REQ" + struct.pack(">2I", kind, len(data)) + data)
 
-    def ask(self, kind, *words):
+    def request(self, kind, *arguments):
         """Returns the response type."""
-        self.say(kind, *words)
+        self.send(kind, *arguments)
         _, kind, size = struct.unpack(">4s2I", self.socket.recv(12, socket.MSG_WAITALL))
         self.socket.recv(size, socket.MSG_WAITALL)
         return kind
 
 
-def story(title, task, *jobs):
+def run_scenario(title, task, *jobs):
     """Submits jobs, disconnects the last client, and returns whether a new worker receives a job."""
-    clients = [(Peer(), *job) for job in jobs]
-    accepted = [client.ask(kind, task, unique, "") == CREATED for client, kind, unique in clients]
+    clients = [(Connection(), *job) for job in jobs]
+    accepted = [client.request(kind, task, unique, "") == CREATED for client, kind, unique in clients]
     clients[-1][0].socket.close()
     time.sleep(0.5)
-    worker = Peer()
-    worker.say(CAN_DO, task)
-    done = worker.ask(GRAB) == ASSIGNED
-    print(f"{title}: accepted {sum(accepted)} of {len(jobs)}; a worker gets {'the job' if done else 'nothing'}")
-    return done
+    worker = Connection()
+    worker.send(CAN_DO, task)
+    assigned = worker.request(GRAB) == ASSIGNED
+    print(f"{title}: accepted {sum(accepted)} of {len(jobs)}; a worker receives {'the job' if assigned else 'nothing'}")
+    return assigned
 
 
-night, visitor, other = (SUBMIT_BACKGROUND, "report"), (SUBMIT, "report"), (SUBMIT, "another")
-alone = story("background, client leaves", "a", night)
-apart = story("background; who waits for another job leaves", "b", night, other)
-waiting = story("two wait for the same job, one leaves", "c", visitor, visitor)
-shared = story("background; who waits for the same job leaves", "d", night, visitor)
-sys.exit([alone, apart, waiting, shared] != [True, True, True, False])
+background, foreground, unrelated = (SUBMIT_BACKGROUND, "report"), (SUBMIT, "report"), (SUBMIT, "another")
+background_only = run_scenario("background job, its client disconnects", "a", background)
+separate = run_scenario("background job, a client waiting for another job disconnects", "b", background, unrelated)
+two_waiters = run_scenario("two clients wait for the same job, one disconnects", "c", foreground, foreground)
+coalesced = run_scenario("background job, a client waiting for the same job disconnects", "d", background, foreground)
+sys.exit([background_only, separate, two_waiters, coalesced] != [True, True, True, False])
 PY

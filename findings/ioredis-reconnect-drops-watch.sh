@@ -31,31 +31,31 @@ const { setTimeout: sleep } = require("timers/promises");
 const url = `redis://127.0.0.1:${process.argv[2]}`;
 const other = new Redis(url).on("error", () => {});
 
-async function story(title, client, cut) {
+async function runScenario(title, client, disconnect) {
     let errors = 0;
     client.on("error", () => errors++);
     await other.set("stock", 100);
     await client.watch("stock");
     const read = await client.get("stock");
-    if (cut) await other.client("kill", "type", "normal"); // Closes all other connections.
+    if (disconnect) await other.client("kill", "type", "normal"); // Closes all other connections.
     await other.decrby("stock", 30);
     await sleep(1500);
     const transaction = client.multi().set("stock", String(read - 10));
-    const outcome = await transaction.exec().then(done => (done ? "committed" : "refused"), error => error.message);
-    const left = await other.get("stock");
-    console.log(`${title}: ${outcome}; ${left} left; ${errors} error events`);
-    return left;
+    const outcome = await transaction.exec().then(ok => (ok ? "committed" : "aborted"), error => error.message);
+    const finalValue = await other.get("stock");
+    console.log(`${title}: ${outcome}; final value ${finalValue}; ${errors} error events`);
+    return finalValue;
 }
 
 (async () => {
     await other.ping();
-    const left = [
-        await story("ioredis, connection stays", new Redis(url), false),
-        await story("ioredis, connection closed", new Redis(url), true),
-        await story("ioredis, closed for good", new Redis(url, { retryStrategy: () => null }), true),
-        await story("redis, connection closed", await createClient({ url }).connect(), true),
+    const values = [
+        await runScenario("ioredis, connection stays open", new Redis(url), false),
+        await runScenario("ioredis, connection closed", new Redis(url), true),
+        await runScenario("ioredis, closed without reconnection", new Redis(url, { retryStrategy: () => null }), true),
+        await runScenario("redis, connection closed", await createClient({ url }).connect(), true),
     ];
-    process.exit(left.join() === "70,90,70,70" ? 0 : 1);
+    process.exit(values.join() === "70,90,70,70" ? 0 : 1);
 })().catch(error => {
     console.error(error);
     process.exit(2);

@@ -43,23 +43,23 @@ from kazoo.client import KazooClient
 logging.disable()
 DELETE, WRITE = 2, 5
 port = int(sys.argv[1])
-wire = socket.create_server(("127.0.0.1", 0))
-lose = set()
+listener = socket.create_server(("127.0.0.1", 0))
+types_to_drop = set()
 
 
-def carry():
-    """Proxies traffic. For request types in `lose`, drops the response and closes the connection."""
+def proxy():
+    """Proxies traffic. For request types in `types_to_drop`, drops the response and closes the connection."""
     while True:
-        client = wire.accept()[0]
+        client = listener.accept()[0]
         try:
             server = socket.create_connection(("127.0.0.1", port))
             while True:
-                for end in select.select([client, server], [], [])[0]:
-                    data = end.recv(65536)
-                    (server if end is client else client).sendall(data)
+                for source in select.select([client, server], [], [])[0]:
+                    data = source.recv(65536)
+                    (server if source is client else client).sendall(data)
                     kind = int.from_bytes(data[8:12], "big")
-                    if end is client and kind in lose:
-                        lose.remove(kind)
+                    if source is client and kind in types_to_drop:
+                        types_to_drop.remove(kind)
                         data = server.recv(65536) and b""
                     if not data:
                         raise ConnectionError
@@ -67,27 +67,27 @@ def carry():
             client.close()
 
 
-threading.Thread(target=carry, daemon=True).start()
-zookeeper = KazooClient(f"127.0.0.1:{wire.getsockname()[1]}")
+threading.Thread(target=proxy, daemon=True).start()
+zookeeper = KazooClient(f"127.0.0.1:{listener.getsockname()[1]}")
 zookeeper.start(30)
 
 
-def story(title, *lost):
+def run_scenario(title, *lost):
     """Increments a counter twice and dequeues three items, losing one response in each test."""
     counter = zookeeper.Counter(f"/{title}/counter")
     counter += 1
-    lose.update({WRITE} & set(lost))
+    types_to_drop.update({WRITE} & set(lost))
     counter += 1
     queue = zookeeper.Queue(f"/{title}/queue")
     for item in b"a", b"b", b"c":
         queue.put(item)
-    lose.update({DELETE} & set(lost))
+    types_to_drop.update({DELETE} & set(lost))
     items = [queue.get() for _ in range(3)]
-    print(f"{title}: 1 + 1 = {counter.value}; from a queue of a, b, c come {items}")
+    print(f"{title}: 1 + 1 = {counter.value}; dequeued from a, b, c: {items}")
     return counter.value, items
 
 
-whole = story("all answers arrive")
-torn = story("one is lost", WRITE, DELETE)
-sys.exit(whole != (2, [b"a", b"b", b"c"]) or torn != (3, [b"b", b"c", None]))
+control = run_scenario("no response lost")
+faulty = run_scenario("one response lost", WRITE, DELETE)
+sys.exit(control != (2, [b"a", b"b", b"c"]) or faulty != (3, [b"b", b"c", None]))
 PY

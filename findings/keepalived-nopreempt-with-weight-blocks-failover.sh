@@ -16,39 +16,41 @@ if [ $# -eq 0 ]; then
     (
         cd "$dir"
         apt-get -qq -o APT::Sandbox::User=root download 'keepalived=1:2.2.7*' libglib2.0-0 libmnl0 libnftnl11 \
-            libnl-3-200 libnl-genl-3-200 libpci3 libsensors5 libsnmp40
+            libnl-3-200 libnl-genl-3-200 libpci3 libsensors5 libsnmp40 libwrap0
         for package in *.deb; do dpkg-deb -x "$package" .; done
     ) >&2 || exit 2
     # Run three scenarios concurrently, each in its own network and PID namespaces.
-    story() {
+    run_scenario() {
         unshare --net --mount --pid --fork --kill-child --mount-proc sh "$0" "$dir" "$@" > "$dir/$1"
     }
-    story weight 'weight -20' '' &
-    story nopreempt '' nopreempt &
-    story both 'weight -20' nopreempt &
+    run_scenario weight 'weight -20' '' &
+    run_scenario nopreempt '' nopreempt &
+    run_scenario both 'weight -20' nopreempt &
     wait
-    echo "The service of the master dies. The address, with weight: $(cat "$dir/weight");" \
+    # A scenario that could not be set up prints nothing.
+    for name in weight nopreempt both; do [ -s "$dir/$name" ] || exit 2; done
+    echo "Virtual IP after the master's service fails: with weight: $(cat "$dir/weight");" \
         "with nopreempt: $(cat "$dir/nopreempt"); with both: $(cat "$dir/both")"
-    test "$(cat "$dir/weight" "$dir/nopreempt" "$dir/both" | tr '\n' ' ')" = "it moves it moves it stays "
+    test "$(cat "$dir/weight" "$dir/nopreempt" "$dir/both" | tr '\n' ' ')" = "moves moves stays "
     exit
 fi
 
-tools=$1
+dir=$1
 weight=$3
 nopreempt=$4
-mkdir "$tools/$2.run"
-cd "$tools/$2.run"
-LD_LIBRARY_PATH=$(echo "$tools"/usr/lib/*-linux-gnu):$(echo "$tools"/lib/*-linux-gnu)
+mkdir "$dir/$2.run"
+cd "$dir/$2.run"
+LD_LIBRARY_PATH=$(echo "$dir"/usr/lib/*-linux-gnu):$(echo "$dir"/lib/*-linux-gnu)
 export LD_LIBRARY_PATH
 mount -t tmpfs tmpfs /run
 ip netns add first
 ip netns add second
-ip link add wire netns first type veth peer name wire netns second
-ip -n first link set wire up
-ip -n second link set wire up
+ip link add veth0 netns first type veth peer name veth0 netns second
+ip -n first link set veth0 up
+ip -n second link set veth0 up
 
 # Starts a host, given its name, number and priority. Its service is healthy while a file of that name exists.
-start() {
+start_host() {
     touch "$1"
     cat > "$1.conf" <<END
 global_defs {
@@ -62,7 +64,7 @@ vrrp_script service {
 }
 vrrp_instance shared {
     state BACKUP
-    interface wire
+    interface veth0
     virtual_router_id 1
     priority $3
     $nopreempt
@@ -74,23 +76,23 @@ vrrp_instance shared {
     }
 }
 END
-    ip -n "$1" addr add "10.0.0.$2/24" dev wire
-    ip netns exec "$1" "$tools/usr/sbin/keepalived" -n -l -P -f "$1.conf" -p "$PWD/$1.pid" -r "$PWD/$1.vrrp" \
+    ip -n "$1" addr add "10.0.0.$2/24" dev veth0
+    ip netns exec "$1" "$dir/usr/sbin/keepalived" -n -l -P -f "$1.conf" -p "$PWD/$1.pid" -r "$PWD/$1.vrrp" \
         > "$1.log" 2>&1 &
 }
 
 # Succeeds if a host acquires the address within the given number of seconds.
-gets() {
+acquires_address() {
     for _ in $(seq "$2"); do
         sleep 1
-        if ip -n "$1" addr show wire | grep -q 10.0.0.9/; then return; fi
+        if ip -n "$1" addr show veth0 | grep -q 10.0.0.9/; then return; fi
     done
     return 1
 }
 
-start first 1 100
-gets first 30 || exit 2
-start second 2 90
+start_host first 1 100
+acquires_address first 30 || exit 2
+start_host second 2 90
 sleep 3
 rm first
-if gets second 15; then echo it moves; else echo it stays; fi
+if acquires_address second 15; then echo moves; else echo stays; fi

@@ -11,10 +11,10 @@
 # Workaround: bridge each topic in one direction only: commands `in`, states `out`.
 set -eu
 dir=$(mktemp -d)
-home=
-far=
+local_broker=
+remote_broker=
 lamp=
-trap 'kill $home $far $lamp 2> /dev/null || :; wait; rm -rf "$dir"' EXIT
+trap 'kill $local_broker $remote_broker $lamp 2> /dev/null || :; wait; rm -rf "$dir"' EXIT
 (
     cd "$dir"
     apt-get -qq -o APT::Sandbox::User=root download 'mosquitto=2.0.11*' 'mosquitto-clients=2.0.11*' \
@@ -27,67 +27,67 @@ export LD_LIBRARY_PATH PATH
 
 # Find two free ports.
 ports=$(python3 -c 'import socket
-both = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
-print(*(one.getsockname()[1] for one in both))')
-here=${ports% *}
-there=${ports#* }
+sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
+print(*(listener.getsockname()[1] for listener in sockets))')
+local_port=${ports% *}
+remote_port=${ports#* }
 
 # Configures a persistent broker on the given port.
 configure() {
-    mkdir "$dir/kept-$1"
+    mkdir "$dir/data-$1"
     printf '%s\n' "listener $1 127.0.0.1" "allow_anonymous true" "user $(id -un)" "persistence true" \
-        "persistence_location $dir/kept-$1/" > "$dir/$1"
+        "persistence_location $dir/data-$1/" > "$dir/$1"
 }
 
 # Checks that messages cross the bridge, given the source and destination ports.
-reaches() {
-    mosquitto_sub -p "$2" -t news -C 1 -W 30 > "$dir/heard" &
-    heard=$!
-    while kill -0 "$heard" 2> /dev/null; do
-        mosquitto_pub -p "$1" -t news -m x
+check_bridge() {
+    mosquitto_sub -p "$2" -t probe -C 1 -W 30 > "$dir/probe" &
+    subscriber=$!
+    while kill -0 "$subscriber" 2> /dev/null; do
+        mosquitto_pub -p "$1" -t probe -m x
         sleep 0.1
     done
-    wait "$heard" || exit 2
+    wait "$subscriber" || exit 2
 }
 
-start_far() {
-    mosquitto -c "$dir/$there" 2>> "$dir/log" &
-    far=$!
-    until mosquitto_pub -p "$there" -t up -m x 2> /dev/null; do sleep 0.1; done
-    reaches "$here" "$there"
-    reaches "$there" "$here"
+start_remote_broker() {
+    mosquitto -c "$dir/$remote_port" 2>> "$dir/log" &
+    remote_broker=$!
+    until mosquitto_pub -p "$remote_port" -t up -m x 2> /dev/null; do sleep 0.1; done
+    check_bridge "$local_port" "$remote_port"
+    check_bridge "$remote_port" "$local_port"
     sleep 0.5
 }
 
-switch() {
-    for way in both out; do mosquitto_pub -p "$here" -t "lamp/$way" -q 1 -r -m "$1"; done
+switch_lamp() {
+    for direction in both out; do mosquitto_pub -p "$local_port" -t "lamp/$direction" -q 1 -r -m "$1"; done
 }
 
-configure "$there"
-configure "$here"
-printf '%s\n' "connection bridge" "address 127.0.0.1:$there" "restart_timeout 5" \
-    "topic news both" "topic lamp/both both 1" "topic lamp/out out 1" >> "$dir/$here"
-mosquitto -c "$dir/$here" 2>> "$dir/log" &
-home=$!
-until mosquitto_pub -p "$here" -t up -m x 2> /dev/null; do sleep 0.1; done
-start_far
-switch on
-: > "$dir/told"
-mosquitto_sub -p "$here" -t 'lamp/+' -q 1 -v >> "$dir/told" &
+configure "$remote_port"
+configure "$local_port"
+printf '%s\n' "connection bridge" "address 127.0.0.1:$remote_port" "restart_timeout 5" \
+    "topic probe both" "topic lamp/both both 1" "topic lamp/out out 1" >> "$dir/$local_port"
+mosquitto -c "$dir/$local_port" 2>> "$dir/log" &
+local_broker=$!
+until mosquitto_pub -p "$local_port" -t up -m x 2> /dev/null; do sleep 0.1; done
+start_remote_broker
+switch_lamp on
+: > "$dir/commands"
+mosquitto_sub -p "$local_port" -t 'lamp/+' -q 1 -v >> "$dir/commands" &
 lamp=$!
-until test "$(wc -l < "$dir/told")" = 2; do sleep 0.1; done
+until test "$(wc -l < "$dir/commands")" = 2; do sleep 0.1; done
 for restart in 1 2 3; do
-    kill "$far"
-    wait "$far" || :
-    test "$restart" -gt 1 || switch off
-    start_far
+    kill "$remote_broker"
+    wait "$remote_broker" || :
+    test "$restart" -gt 1 || switch_lamp off
+    start_remote_broker
 done
 
-# All commands that a lamp received.
-told() {
-    echo $(sed -n "s|lamp/$1 ||p" "$dir/told")
+# Prints all commands that the given lamp received.
+received_commands() {
+    echo $(sed -n "s|lamp/$1 ||p" "$dir/commands")
 }
-echo "A lamp is switched on, then off; the other broker restarts three times. What the lamp is told:"
-echo "topic in both directions: $(told both)"
-echo "topic in one direction: $(told out)"
-test "$(told both), $(told out)" = "on off on off on, on off"
+echo "A lamp is switched on, then off; the other broker restarts three times. Commands received:"
+echo "topic in both directions: $(received_commands both)"
+echo "topic in one direction: $(received_commands out)"
+test "$(received_commands both), $(received_commands out)" = "on off on off on, on off"

@@ -32,15 +32,15 @@ from paho.mqtt.packettypes import PacketTypes
 from paho.mqtt.properties import Properties
 
 
-def connect(name, lasting=False, confirms=True, topic=None):
-    """Creates a client that records received messages in `got`."""
-    client = Client(CallbackAPIVersion.VERSION2, name, protocol=MQTTv5, manual_ack=not confirms)
-    client.got, ready = [], threading.Event()
-    client.on_message = lambda _client, _data, message: client.got.append(int(message.payload))
+def connect(name, persistent=False, acknowledges=True, topic=None):
+    """Creates a client that records received messages in `received`."""
+    client = Client(CallbackAPIVersion.VERSION2, name, protocol=MQTTv5, manual_ack=not acknowledges)
+    client.received, ready = [], threading.Event()
+    client.on_message = lambda _client, _data, message: client.received.append(int(message.payload))
     client.on_connect = lambda *_: client.subscribe(f"$share/workers/{topic}", 1) if topic else ready.set()
     client.on_subscribe = lambda *_: ready.set()
     session = Properties(PacketTypes.CONNECT)
-    session.SessionExpiryInterval = 3600 if lasting else 0
+    session.SessionExpiryInterval = 3600 if persistent else 0
     client.connect_async("127.0.0.1", int(sys.argv[1]), clean_start=True, properties=session)
     client.loop_start()  # Retries until the server has started.
     if not ready.wait(30):
@@ -48,30 +48,31 @@ def connect(name, lasting=False, confirms=True, topic=None):
     return client
 
 
-def story(title, topic, lasting, expected):
-    """Sends ten messages to two workers, crashes one before any ack, sends ten more and checks the survivor count."""
-    dying, other = connect("dying", lasting, False, topic), connect("other", lasting, True, topic)
-    sender = connect("sender")
+def run_scenario(title, topic, persistent, expected):
+    """Sends 20 messages to two workers; one never acknowledges and crashes after ten. Checks what the other gets."""
+    crashing = connect("crashing", persistent, False, topic)
+    survivor = connect("survivor", persistent, True, topic)
+    publisher = connect("publisher")
     for number in range(20):
         if number == 10:
             time.sleep(0.5)
-            dying.loop_stop()
-            dying.socket().close()
+            crashing.loop_stop()
+            crashing.socket().close()
             time.sleep(0.5)
-        sender.publish(topic, number, 1).wait_for_publish(30)
-    end = time.monotonic() + 10
-    while len(other.got) < sum(expected) and time.monotonic() < end:
+        publisher.publish(topic, number, 1).wait_for_publish(30)
+    deadline = time.monotonic() + 10
+    while len(survivor.received) < sum(expected) and time.monotonic() < deadline:
         time.sleep(0.1)
     time.sleep(1)
-    old, new = [n for n in other.got if n < 10], [n for n in other.got if n >= 10]
-    print(f"{title}: of ten messages before the death the other has {len(old)}, of ten after it {len(new)}")
-    for client in other, sender:
+    old, new = [n for n in survivor.received if n < 10], [n for n in survivor.received if n >= 10]
+    print(f"{title}: the survivor receives {len(old)} of 10 messages sent before the crash, {len(new)} of 10 after")
+    for client in survivor, publisher:
         client.disconnect()
         client.loop_stop()
     return (len(old), len(new)) == expected
 
 
-lasting = story("lasting session", "a", True, (5, 5))
-brief = story("no lasting session", "b", False, (5, 10))
-sys.exit(not (lasting and brief))
+persistent = run_scenario("persistent session", "a", True, (5, 5))
+non_persistent = run_scenario("non-persistent session", "b", False, (5, 10))
+sys.exit(not (persistent and non_persistent))
 PY

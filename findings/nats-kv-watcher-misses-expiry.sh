@@ -33,28 +33,28 @@ async def main():
     store = await client.jetstream().create_key_value(bucket="roles", ttl=2)
     watcher = await store.watch("leader")
 
-    async def hear(seconds):
+    async def receive(seconds):
         """Returns the events that the watcher receives within the given time."""
-        told, end = [], asyncio.get_running_loop().time() + seconds
-        while (left := end - asyncio.get_running_loop().time()) > 0:
+        events, deadline = [], asyncio.get_running_loop().time() + seconds
+        while (remaining := deadline - asyncio.get_running_loop().time()) > 0:
             try:
-                entry = await watcher.updates(timeout=left)
+                entry = await watcher.updates(timeout=remaining)
             except nats.errors.TimeoutError:
                 break
             if entry:
-                told.append(f"{entry.operation or 'SET'} {entry.value.decode()}".strip())
-        return told
+                events.append(f"{entry.operation or 'SET'} {entry.value.decode()}".strip())
+        return events
 
     await store.create("leader", b"one")
     await store.delete("leader")
-    resigned = await hear(1)
+    resigned = await receive(1)
     await store.create("leader", b"two")
-    died = await hear(6)
+    crashed = await receive(6)
     await store.create("leader", b"three")  # Would fail if the key still existed.
-    after = await hear(1)
-    print(f"one leads and resigns: {resigned}; two leads and dies: {died}; three takes over: {after}")
+    replaced = await receive(1)
+    print(f"leader one resigns: {resigned}; leader two crashes: {crashed}; leader three takes over: {replaced}")
     await client.close()
-    return (resigned, died, after) == (["SET one", "DEL"], ["SET two"], ["SET three"])
+    return (resigned, crashed, replaced) == (["SET one", "DEL"], ["SET two"], ["SET three"])
 
 
 sys.exit(not asyncio.run(main()))

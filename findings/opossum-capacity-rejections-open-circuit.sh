@@ -16,24 +16,25 @@ NODE_PATH=$dir/node_modules node -e '
     const CircuitBreaker = require("opossum");
 
     // Sends a burst of ten calls with a capacity of two, then one more once the service is idle.
-    async function story(title, options) {
+    async function runScenario(title, options) {
         const served = { ok: 0, failed: 0 };
         const service = async () => {
-            await new Promise((done) => setTimeout(done, 50));
+            await new Promise((resolve) => setTimeout(resolve, 50));
             served.ok++;
         };
         const breaker = new CircuitBreaker(service, { capacity: 2, ...options });
-        const answer = (call) => call.then(() => "ok", (error) => error.code);
-        const burst = await Promise.all(Array.from({ length: 10 }, () => answer(breaker.fire())));
-        const later = await answer(breaker.fire());
+        const outcome = (call) => call.then(() => "ok", (error) => error.code);
+        const burst = await Promise.all(Array.from({ length: 10 }, () => outcome(breaker.fire())));
+        const later = await outcome(breaker.fire());
         breaker.shutdown();
         console.log(`${title}: ${burst.join(" ")}; when idle again: ${later}; served ${served.ok}`);
         return later;
     }
 
     (async () => {
-        const plain = await story("capacity 2", {});
-        const filtered = await story("refusals left out", { errorFilter: (error) => error.code === "ESEMLOCKED" });
-        process.exit(plain === "EOPENBREAKER" && filtered === "ok" ? 0 : 1);
+        const unfiltered = await runScenario("capacity 2", {});
+        const errorFilter = (error) => error.code === "ESEMLOCKED";
+        const filtered = await runScenario("rejections filtered out", { errorFilter });
+        process.exit(unfiltered === "EOPENBREAKER" && filtered === "ok" ? 0 : 1);
     })();
 '

@@ -27,8 +27,8 @@ operation() {
         op-digest='f2317cad3d54cec5d7d7aa7d0bf35cf8'/>"
 }
 
-# Prints the cluster's response to a host failure: after_death DEAD_SERVICE RUNNING_SERVICE SCORE
-after_death() {
+# Prints the cluster's response to a host failure: simulate_failure FAILED_SERVICE RUNNING_SERVICE SCORE
+simulate_failure() {
     cat > "$dir/cluster.xml" <<XML
 <cib crm_feature_set="3.16.2" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">
   <configuration>
@@ -40,9 +40,9 @@ after_death() {
       <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>
       <primitive id="mail" class="ocf" provider="pacemaker" type="Dummy"/>
     </resources>
-    <constraints><rsc_colocation id="apart" rsc="web" with-rsc="mail" score="$3"/></constraints>
+    <constraints><rsc_colocation id="anti-colocation" rsc="web" with-rsc="mail" score="$3"/></constraints>
     <rsc_defaults><meta_attributes id="defaults">
-      <nvpair id="stay" name="resource-stickiness" value="INFINITY"/>
+      <nvpair id="stickiness" name="resource-stickiness" value="INFINITY"/>
     </meta_attributes></rsc_defaults>
   </configuration>
   <status>
@@ -61,8 +61,9 @@ XML
         awk '/^  \* (Start|Stop|Move|Restart) / { printf "%s%s %s", n++ ? ", " : "", tolower($2), $3 } END { print "" }'
 }
 
-first=$(after_death web mail -INFINITY)
-second=$(after_death mail web -INFINITY)
-soft=$(after_death mail web -1000)
-echo "web apart from mail; web's machine dies: ${first:-nothing}; mail's machine dies: $second; with -1000: $soft"
-[ "$first" = "" ] && [ "$second" = "stop web, start mail" ] && [ "$soft" = "start mail" ]
+web_fails=$(simulate_failure web mail -INFINITY)
+mail_fails=$(simulate_failure mail web -INFINITY)
+soft=$(simulate_failure mail web -1000)
+echo "web is anti-colocated with mail. Actions if web's host fails: ${web_fails:-none};" \
+    "if mail's host fails: $mail_fails; with a score of -1000: $soft"
+[ "$web_fails" = "" ] && [ "$mail_fails" = "stop web, start mail" ] && [ "$soft" = "start mail" ]

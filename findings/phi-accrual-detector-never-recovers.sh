@@ -30,7 +30,7 @@ class Detector(PhiAccrualFailureDetector):
         return cls.now
 
 
-def after_beats(intervals):
+def feed_heartbeats(intervals):
     """Returns a detector fed these heartbeats, and how often it suspected the member just before one."""
     Detector.now = 0
     detector = Detector(8.0, 100, 100, 0, 1000)
@@ -43,9 +43,9 @@ def after_beats(intervals):
     return detector, suspected
 
 
-def back_after(silence):
+def is_available_after(silence):
     """Returns whether a member with 50 regular heartbeats is available as soon as it resumes after a silence."""
-    detector, _ = after_beats([1000] * 50)
+    detector, _ = feed_heartbeats([1000] * 50)
     Detector.now += silence
     try:
         detector.heartbeat()
@@ -55,11 +55,11 @@ def back_after(silence):
 
 
 steady = [1000] * 50
-sudden = after_beats(steady + [2000] * 1000)[1]
-gradual = after_beats(steady + list(range(1000, 2000, 5)) + [2000] * 800)[1]
-print(f"suspicions in 1000 beats: from 1 s to 2 s at once {sudden}, little by little {gradual}")
+abrupt = feed_heartbeats(steady + [2000] * 1000)[1]
+gradual = feed_heartbeats(steady + list(range(1000, 2000, 5)) + [2000] * 800)[1]
+print(f"suspicions in 1000 heartbeats as the interval grows from 1 s to 2 s: abruptly {abrupt}, gradually {gradual}")
 
-short, long = back_after(3000), back_after(4000)
-print(f"available on its return: after 3 s {short}, after 4 s {long}")
-sys.exit(not (sudden == 1000 and gradual == 0 and short is True and str(long).startswith("ValueError")))
+short, long = is_available_after(3000), is_available_after(4000)
+print(f"available when heartbeats resume: after 3 s {short}, after 4 s {long}")
+sys.exit(not (abrupt == 1000 and gradual == 0 and short is True and str(long).startswith("ValueError")))
 PY

@@ -23,44 +23,44 @@ import circuitbreaker
 import pybreaker
 
 
-def side_by_side(title, breaker):
+def peak_concurrency(title, breaker):
     """Returns the concurrency reached by five simultaneous calls, each waiting 0.5 s for the others."""
-    running, most, lock, all_here = 0, 0, Lock(), Event()
+    running, peak, lock, all_started = 0, 0, Lock(), Event()
 
     @breaker
     def call():
-        nonlocal running, most
+        nonlocal running, peak
         with lock:
             running += 1
-            most = max(most, running)
+            peak = max(peak, running)
             if running == 5:
-                all_here.set()
-        all_here.wait(0.5)
+                all_started.set()
+        all_started.wait(0.5)
         with lock:
             running -= 1
 
     with ThreadPoolExecutor(5) as pool:
         for _ in range(5):
             pool.submit(call)
-    print(f"{title}: of five calls {most} at a time")
-    return most
+    print(f"{title}: {peak} of 5 calls run concurrently")
+    return peak
 
 
-def late_answers(title, breaker, count):
+def count_leaked_calls(title, breaker, count):
     """Fails the service with slow calls in flight. Counts the calls that reach it before and after they return."""
     reached = 0
 
     @breaker
-    def call(begun=None, answer=None):
+    def call(started=None, respond=None):
         nonlocal reached
-        if answer:
-            begun.set()
-            answer.wait()
+        if respond:
+            started.set()
+            respond.wait()
         else:
             reached += 1
             raise OSError
 
-    def twenty_more():
+    def call_twenty_times():
         for _ in range(20):
             try:
                 call()
@@ -71,25 +71,25 @@ def late_answers(title, breaker, count):
     with ThreadPoolExecutor(count + 1) as pool:
         slow = []
         for _ in range(count):
-            begun, answer = Event(), Event()
-            slow.append((pool.submit(call, begun, answer), answer))
-            begun.wait()
-        first = twenty_more()
-        for late, answer in slow:
-            answer.set()
-            late.result()
-            twenty_more()
-    print(f"{title}, {count} late answers: {first} calls reach the dead service, then {reached - first} more")
-    return first, reached - first
+            started, respond = Event(), Event()
+            slow.append((pool.submit(call, started, respond), respond))
+            started.wait()
+        before = call_twenty_times()
+        for future, respond in slow:
+            respond.set()
+            future.result()
+            call_twenty_times()
+    print(f"{title}, {count} late responses: {before} calls reach the failed service, then {reached - before} more")
+    return before, reached - before
 
 
-def create():
+def create_breaker():
     return circuitbreaker.CircuitBreaker(failure_threshold=3, recovery_timeout=30)
 
 
-most = side_by_side("pybreaker", pybreaker.CircuitBreaker(fail_max=3, reset_timeout=30))
-most_other = side_by_side("circuitbreaker", create())
-none = late_answers("circuitbreaker", create(), 0)
-ten = late_answers("circuitbreaker", create(), 10)
-sys.exit((most, most_other, none, ten) != (1, 5, (3, 0), (3, 30)))
+pybreaker_peak = peak_concurrency("pybreaker", pybreaker.CircuitBreaker(fail_max=3, reset_timeout=30))
+circuitbreaker_peak = peak_concurrency("circuitbreaker", create_breaker())
+no_late = count_leaked_calls("circuitbreaker", create_breaker(), 0)
+ten_late = count_leaked_calls("circuitbreaker", create_breaker(), 10)
+sys.exit((pybreaker_peak, circuitbreaker_peak, no_late, ten_late) != (1, 5, (3, 0), (3, 30)))
 PY

@@ -18,7 +18,7 @@ import sys
 from pycrdt import Doc, Text, UndoManager
 
 
-def story(title, origin):
+def run_scenario(title, origin):
     """Returns the text on both replicas after Ann writes, Bob writes and Ann undoes once."""
     ann, bob = Doc({"text": Text()}), Doc({"text": Text()})
     undo = UndoManager(scopes=[ann["text"]], capture_timeout_millis=0)
@@ -34,12 +34,12 @@ def story(title, origin):
     sync()
     undo.undo()
     sync()
-    left = str(ann["text"]), str(bob["text"])
-    print(f"{title}: after Ann's undo she has {left[0]!r}, he {left[1]!r}")
-    return left
+    texts = str(ann["text"]), str(bob["text"])
+    print(f"{title}: after Ann's undo, Ann has {texts[0]!r} and Bob has {texts[1]!r}")
+    return texts
 
 
-plain = story("updates as they come", None)
-marked = story("updates with an origin", "network")
-sys.exit((plain, marked) != (("Ann's. ",) * 2, ("Bob's. ",) * 2))
+without_origin = run_scenario("updates without an origin", None)
+with_origin = run_scenario("updates with an origin", "network")
+sys.exit((without_origin, with_origin) != (("Ann's. ",) * 2, ("Bob's. ",) * 2))
 PY

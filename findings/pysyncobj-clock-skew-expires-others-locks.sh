@@ -12,7 +12,7 @@ dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 python3 -m pip install -qq --target "$dir" pysyncobj==0.3.17 >&2 || exit 2
 
-cat > "$dir/story.py" <<'PY'
+cat > "$dir/scenario.py" <<'PY'
 import multiprocessing
 import socket
 import sys
@@ -22,53 +22,56 @@ import types
 from pysyncobj import SyncObj, batteries
 
 
-def member(port, others, ahead, pipe):
+def member(port, others, skew, pipe):
     """One of three members. Only its lock clock is skewed; the Raft timers are unaffected."""
-    batteries.time = types.SimpleNamespace(time=lambda: time.time() + ahead, sleep=time.sleep)
+    batteries.time = types.SimpleNamespace(time=lambda: time.time() + skew, sleep=time.sleep)
     locks = batteries.ReplLockManager(autoUnlockTime=10, selfID=str(port))
     node = SyncObj(f"127.0.0.1:{port}", [f"127.0.0.1:{other}" for other in others], consumers=[locks])
     node.waitReady()
     pipe.send("ready")
-    while (question := pipe.recv()) != "end":
-        pipe.send(locks.isAcquired("door") if question == "have" else locks.tryAcquire("door", sync=True, timeout=10))
+    while (command := pipe.recv()) != "stop":
+        pipe.send(locks.isAcquired("lock") if command == "check" else locks.tryAcquire("lock", sync=True, timeout=10))
     locks.destroy()
     node.destroy()
 
 
-def story(ahead):
+def run_scenario(skew):
     """The first member holds the lock, the second requests it 5 s later, and the third only supplies a clock."""
     sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(3)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    ends, members = [], []
-    for port, error in zip(ports, (0, 0, ahead)):
-        here, there = multiprocessing.Pipe()
+    ports = [listener.getsockname()[1] for listener in sockets]
+    for listener in sockets:
+        listener.close()
+    pipes, members = [], []
+    for port, offset in zip(ports, (0, 0, skew)):
+        parent, child = multiprocessing.Pipe()
         others = [other for other in ports if other != port]
-        members.append(multiprocessing.Process(target=member, args=(port, others, error, there), daemon=True))
-        ends.append(here)
-    for one in members:
-        one.start()
+        members.append(multiprocessing.Process(target=member, args=(port, others, offset, child), daemon=True))
+        pipes.append(parent)
+    for process in members:
+        process.start()
 
-    def ask(who, question):
-        ends[who].send(question)
-        return ends[who].recv()
+    def request(index, command):
+        pipes[index].send(command)
+        return pipes[index].recv()
 
-    for end in ends:
-        end.recv()
-    taken = ask(0, "take")
+    for pipe in pipes:
+        pipe.recv()
+    acquired = request(0, "acquire")
     time.sleep(5)
-    seen = taken, ask(0, "have"), ask(1, "take")
-    for end in ends:
-        end.send("end")
-    for one in members:
-        one.join(5)
-    print(f"third clock {ahead:+} s: first gets the lock: {seen[0]}, keeps it: {seen[1]}, second gets it: {seen[2]}")
-    return seen
+    observed = acquired, request(0, "check"), request(1, "acquire")
+    for pipe in pipes:
+        pipe.send("stop")
+    for process in members:
+        process.join(5)
+    print(
+        f"third member's clock {skew:+} s: first acquires the lock: {observed[0]}, keeps it: {observed[1]}; "
+        f"second acquires it: {observed[2]}"
+    )
+    return observed
 
 
 if __name__ == "__main__":
-    right, slow, fast = story(0), story(-60), story(60)
-    sys.exit(not (right == slow == (True, True, False) and fast == (True, False, True)))
+    exact, behind, ahead = run_scenario(0), run_scenario(-60), run_scenario(60)
+    sys.exit(not (exact == behind == (True, True, False) and ahead == (True, False, True)))
 PY
-PYTHONPATH=$dir python3 "$dir/story.py"
+PYTHONPATH=$dir python3 "$dir/scenario.py"

@@ -30,7 +30,7 @@ import time
 import redis
 import redis_lock
 
-LIFE = 4
+TTL = 4
 port = int(sys.argv[1])
 
 
@@ -39,22 +39,22 @@ def client():
     return redis.Redis(port=port, retry=retry, retry_on_error=[redis.ConnectionError])
 
 
-def story(title, releases=False, late=False):
+def run_scenario(title, releases=False, late=False):
     """Returns which client acquires the lock next (the second, or a late third), and when."""
     client().flushall()
-    start, got = time.monotonic(), {}
+    start, acquired_at = time.monotonic(), {}
 
-    def take(name, comes_at):
-        time.sleep(max(0, start + comes_at - time.monotonic()))
-        lock = redis_lock.Lock(client(), "door", expire=LIFE)
+    def acquire(name, arrival):
+        time.sleep(max(0, start + arrival - time.monotonic()))
+        lock = redis_lock.Lock(client(), "lock", expire=TTL)
         lock.acquire()
-        got[name] = round(time.monotonic() - start, 1)
+        acquired_at[name] = round(time.monotonic() - start, 1)
         return lock
 
-    first = take("first", 0)
-    others = [threading.Thread(target=lambda: take("second, comes at 3 s", 3).release())]
+    first = acquire("first", 0)
+    others = [threading.Thread(target=lambda: acquire("second, arrives at 3 s", 3).release())]
     if late:
-        others.append(threading.Thread(target=lambda: take("third, comes at 5 s", 5).release()))
+        others.append(threading.Thread(target=lambda: acquire("third, arrives at 5 s", 5).release()))
     for other in others:
         other.start()
     if releases:
@@ -62,13 +62,13 @@ def story(title, releases=False, late=False):
         first.release()
     for other in others:
         other.join()
-    print(f"{title}: " + "; ".join(f"{name}: has it at {at} s" for name, at in got.items()))
-    return list(got)[1], list(got.values())[1]
+    print(f"{title}: " + "; ".join(f"{name}: acquires it at {at} s" for name, at in acquired_at.items()))
+    return list(acquired_at)[1], list(acquired_at.values())[1]
 
 
-released = story("first releases at 3.5 s", releases=True)
-crashed = story("first vanishes")
-overtaken = story("first vanishes", late=True)
-as_seen = released[1] < 6 and crashed[1] > 6.5 and overtaken[0].startswith("third")
-sys.exit(not as_seen)
+released = run_scenario("first releases at 3.5 s", releases=True)
+crashed = run_scenario("first crashes")
+overtaken = run_scenario("first crashes, third arrives late", late=True)
+reproduced = released[1] < 6 and crashed[1] > 6.5 and overtaken[0].startswith("third")
+sys.exit(not reproduced)
 PY

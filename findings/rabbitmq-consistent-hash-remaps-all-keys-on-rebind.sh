@@ -42,17 +42,17 @@ import pika
 KEYS = 1000
 
 
-def story(channel, leaver):
+def run_scenario(channel, index):
     """Unbinds and rebinds one of four queues. Returns its key count and the keys displaced after each step."""
-    exchange, owners = f"leaver-{leaver}", {}
+    exchange, owners = f"exchange-{index}", {}
     channel.exchange_declare(exchange, "x-consistent-hash")
     queues = [channel.queue_declare("", exclusive=True).method.queue for _ in range(4)]
     for queue in queues:
         channel.queue_bind(queue, exchange, routing_key="1")
-        note = lambda _channel, _method, _properties, key, queue=queue: owners.update({key: queue})
-        channel.basic_consume(queue, note, auto_ack=True)
+        record = lambda _channel, _method, _properties, key, queue=queue: owners.update({key: queue})
+        channel.basic_consume(queue, record, auto_ack=True)
 
-    def ask():
+    def route_keys():
         """Returns the queue for each key."""
         owners.clear()
         for key in range(KEYS):
@@ -61,20 +61,20 @@ def story(channel, leaver):
             channel.connection.process_data_events(time_limit=1)
         return dict(owners)
 
-    before = ask()
-    channel.queue_unbind(queues[leaver], exchange, routing_key="1")
-    without = ask()
-    channel.queue_bind(queues[leaver], exchange, routing_key="1")
-    after = ask()
-    had = sum(queue == queues[leaver] for queue in before.values())
-    moved, lost = (sum(before[key] != now[key] for key in before) for now in (without, after))
-    print(f"queue {leaver + 1} has {had} of {KEYS} keys; it leaves: {moved} move; it returns: {lost} are elsewhere")
-    return had, moved, lost
+    before = route_keys()
+    channel.queue_unbind(queues[index], exchange, routing_key="1")
+    unbound = route_keys()
+    channel.queue_bind(queues[index], exchange, routing_key="1")
+    rebound = route_keys()
+    owned = sum(queue == queues[index] for queue in before.values())
+    moved, remapped = (sum(before[key] != current[key] for key in before) for current in (unbound, rebound))
+    print(f"queue {index + 1} owns {owned} of {KEYS} keys; moved after unbinding: {moved}, after rebinding: {remapped}")
+    return owned, moved, remapped
 
 
 server = pika.ConnectionParameters("127.0.0.1", connection_attempts=500, retry_delay=0.2)
 channel = pika.BlockingConnection(server).channel()
-had, moved, lost = story(channel, 0)
-last_had, last_moved, last_lost = story(channel, 3)
-sys.exit(not (moved > 3 * had and lost == KEYS and last_moved == last_had and last_lost == 0))
+owned, moved, remapped = run_scenario(channel, 0)
+last_owned, last_moved, last_remapped = run_scenario(channel, 3)
+sys.exit(not (moved > 3 * owned and remapped == KEYS and last_moved == last_owned and last_remapped == 0))
 PY

@@ -41,40 +41,41 @@ import sys
 import pika
 
 SERVER = pika.ConnectionParameters("127.0.0.1", connection_attempts=500, retry_delay=0.2)
-LASTING = pika.BasicProperties(delivery_mode=2)
+PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 
-def story(kind, overflow, dies):
+def run_scenario(kind, overflow, crashes):
     """Delivers five messages, fills the queue with five more, requeues the first five and returns those left."""
-    sender, worker = pika.BlockingConnection(SERVER), pika.BlockingConnection(SERVER)
-    queue, hands = sender.channel(), worker.channel()
-    name = f"{kind}, {overflow}, worker {'dies' if dies else 'hands them back'}"
+    publisher, worker = pika.BlockingConnection(SERVER), pika.BlockingConnection(SERVER)
+    channel, consumer = publisher.channel(), worker.channel()
+    name = f"{kind}, {overflow}, worker {'crashes' if crashes else 'requeues'}"
     limit = {"x-queue-type": kind, "x-max-length": 5, "x-overflow": overflow}
-    queue.queue_declare(name, durable=True, arguments=limit)
-    queue.confirm_delivery()
+    channel.queue_declare(name, durable=True, arguments=limit)
+    channel.confirm_delivery()
     for message in "abcde":
-        queue.basic_publish("", name, message.encode(), LASTING)
-    fetched = [hands.basic_get(name) for _ in range(5)]
+        channel.basic_publish("", name, message.encode(), PERSISTENT)
+    fetched = [consumer.basic_get(name) for _ in range(5)]
     for message in "vwxyz":
-        queue.basic_publish("", name, message.encode(), LASTING)
-    if not dies:
+        channel.basic_publish("", name, message.encode(), PERSISTENT)
+    if not crashes:
         for method, _, _ in fetched:
-            hands.basic_nack(method.delivery_tag, requeue=True)
-        hands.queue_declare(name, passive=True)  # The response confirms that all earlier commands were received.
+            consumer.basic_nack(method.delivery_tag, requeue=True)
+        consumer.queue_declare(name, passive=True)  # The response confirms that all earlier commands were received.
     worker.close()
-    sender.sleep(1)
-    left = b"".join(body for _, _, body in iter(lambda: queue.basic_get(name, True), (None, None, None))).decode()
-    print(f"{name}: of abcde in hand and vwxyz in the queue {left} are left", flush=True)
-    sender.close()
-    return left
+    publisher.sleep(1)
+    deliveries = iter(lambda: channel.basic_get(name, True), (None, None, None))
+    remaining = b"".join(body for _, _, body in deliveries).decode()
+    print(f"{name}: with abcde unacknowledged and vwxyz queued, {remaining} remain", flush=True)
+    publisher.close()
+    return remaining
 
 
-left = [
-    story("classic", "drop-head", dies=True),
-    story("classic", "drop-head", dies=False),
-    story("quorum", "drop-head", dies=True),
-    story("quorum", "drop-head", dies=False),
-    story("classic", "reject-publish", dies=True),
+remaining = [
+    run_scenario("classic", "drop-head", crashes=True),
+    run_scenario("classic", "drop-head", crashes=False),
+    run_scenario("quorum", "drop-head", crashes=True),
+    run_scenario("quorum", "drop-head", crashes=False),
+    run_scenario("classic", "reject-publish", crashes=True),
 ]
-sys.exit(left != ["vwxyz", "vwxyz", "vwxyz", "abcde", "abcdevwxyz"])
+sys.exit(remaining != ["vwxyz", "vwxyz", "vwxyz", "abcde", "abcdevwxyz"])
 PY

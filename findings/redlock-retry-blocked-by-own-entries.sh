@@ -31,12 +31,12 @@ NODE_PATH=$dir/node_modules node - "$dir/a" "$dir/b" "$dir/c" <<'JS'
 const Redis = require("ioredis");
 const { setTimeout: sleep } = require("timers/promises");
 const servers = process.argv.slice(2).map(path => new Redis(path).on("error", () => {}));
-const LIFE = 30000;
+const TTL = 30000;
 
-async function story(title, Redlock, { together = false, ownLoop = false } = {}) {
-    const old = await new Redlock(servers).acquire([title], LIFE);
+async function runScenario(title, Redlock, { simultaneous = false, ownLoop = false } = {}) {
+    const previous = await new Redlock(servers).acquire([title], TTL);
     const locks = new Redlock(servers, { retryCount: ownLoop ? 0 : 10, retryDelay: 500, retryJitter: 0 });
-    const acquire = () => locks.acquire([title], LIFE).then(() => true, () => false);
+    const acquire = () => locks.acquire([title], TTL).then(() => true, () => false);
     const waiter = (async () => {
         for (let calls = ownLoop ? 11 : 1; calls > 0; calls--) {
             if (await acquire()) return true;
@@ -48,27 +48,27 @@ async function story(title, Redlock, { together = false, ownLoop = false } = {})
     await sleep(250);
     for (const server of servers) {
         await server.del(title);
-        if (!together) await sleep(1000);
+        if (!simultaneous) await sleep(1000);
     }
     await sleep(500);
     const entries = await Promise.all(servers.map(server => server.get(title)));
-    const own = entries.filter(entry => entry && entry !== old.value).length;
-    const got = await waiter;
-    console.log(`${title}: the waiter has ${own} of 3 servers and ${got ? "gets the lock" : "is refused"}`);
-    return got ? "lock" : own;
+    const own = entries.filter(entry => entry && entry !== previous.value).length;
+    const acquired = await waiter;
+    console.log(`${title}: the waiter holds ${own} of 3 servers and ${acquired ? "acquires the lock" : "fails"}`);
+    return acquired ? "lock" : own;
 }
 
 (async () => {
     await Promise.all(servers.map(server => server.ping()));
-    const five = require("redlock").default;
-    const seen = [
-        await story("redlock 5, freed together", five, { together: true }),
-        await story("redlock 5, freed one by one", five),
-        await story("@sesamecare-oss/redlock, one by one", require("@sesamecare-oss/redlock").Redlock),
-        await story("redlock 4, one by one", require("redlock4")),
-        await story("redlock 5 in a loop, one by one", five, { ownLoop: true }),
+    const Redlock5 = require("redlock").default;
+    const observed = [
+        await runScenario("redlock 5, released simultaneously", Redlock5, { simultaneous: true }),
+        await runScenario("redlock 5, released one at a time", Redlock5),
+        await runScenario("@sesamecare-oss/redlock, one at a time", require("@sesamecare-oss/redlock").Redlock),
+        await runScenario("redlock 4, one at a time", require("redlock4")),
+        await runScenario("redlock 5 in a loop, one at a time", Redlock5, { ownLoop: true }),
     ];
-    process.exit(seen.join() === "lock,3,3,lock,lock" ? 0 : 1);
+    process.exit(observed.join() === "lock,3,3,lock,lock" ? 0 : 1);
 })().catch(error => {
     console.error(error);
     process.exit(2);

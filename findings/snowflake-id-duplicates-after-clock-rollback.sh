@@ -19,7 +19,7 @@ NODE_PATH=$dir/node_modules node -e '
     Date.now = () => now;
 
     // Generates three IDs in each of three milliseconds and counts the duplicates.
-    function story(title, next, milliseconds) {
+    function runScenario(title, next, milliseconds) {
         const ids = [];
         try {
             for (const at of milliseconds) {
@@ -30,17 +30,17 @@ NODE_PATH=$dir/node_modules node -e '
             console.log(`${title}: refused`);
             return "refused";
         }
-        const twice = ids.length - new Set(ids).size;
-        console.log(`${title}: ${twice} of ${ids.length} ids were there before`);
-        return twice;
+        const duplicates = ids.length - new Set(ids).size;
+        console.log(`${title}: ${duplicates} of ${ids.length} IDs are duplicates`);
+        return duplicates;
     }
 
     const snowflake = new Snowflake({ mid: 1 });
     const flake = new FlakeId({ id: 1 });
-    const seen = [
-        story("snowflake-id, clock runs on", () => snowflake.generate(), [0, 1, 2]),
-        story("snowflake-id, one step back", () => snowflake.generate(), [10, 11, 10]),
-        story("flake-idgen, one step back", () => flake.next().toString("hex"), [10, 11, 10]),
+    const observed = [
+        runScenario("snowflake-id, monotonic clock", () => snowflake.generate(), [0, 1, 2]),
+        runScenario("snowflake-id, clock set back", () => snowflake.generate(), [10, 11, 10]),
+        runScenario("flake-idgen, clock set back", () => flake.next().toString("hex"), [10, 11, 10]),
     ];
-    process.exit(seen.join() === "0,3,refused" ? 0 : 1);
+    process.exit(observed.join() === "0,3,refused" ? 0 : 1);
 '

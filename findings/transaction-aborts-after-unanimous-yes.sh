@@ -23,46 +23,47 @@ logging.disable(logging.CRITICAL)
 
 class Participant:
     def __init__(self, name, fails_at):
-        self.name, self.fails_at, self.heard = name, fails_at, []
+        self.name, self.fails_at, self.calls = name, fails_at, []
 
     def sortKey(self):
         return self.name
 
-    def hear(self, word):
-        self.heard.append(word)
-        if word == self.fails_at:
+    def record(self, phase):
+        self.calls.append(phase)
+        if phase == self.fails_at:
             raise OSError(f"{self.name} lost its connection")
 
     def tpc_begin(self, _): pass
     def commit(self, _): pass
     def abort(self, _): pass
-    def tpc_vote(self, _): self.hear("vote")
-    def tpc_finish(self, _): self.hear("finish")
-    def tpc_abort(self, _): self.hear("abort")
+    def tpc_vote(self, _): self.record("vote")
+    def tpc_finish(self, _): self.record("finish")
+    def tpc_abort(self, _): self.record("abort")
 
 
-def story(title, fails_at):
+def run_scenario(title, fails_at):
     """Returns the calls that each of three participants receives when the second fails in the given phase."""
     manager = transaction.TransactionManager()
-    three = [Participant(name, fails_at if name == "b" else None) for name in "abc"]
-    for one in three:
-        manager.get().join(one)
+    participants = [Participant(name, fails_at if name == "b" else None) for name in "abc"]
+    for participant in participants:
+        manager.get().join(participant)
     try:
         manager.commit()
     except OSError:
         pass
-    heard = [" ".join(one.heard) for one in three]
-    print(f"{title}: " + "; ".join(f"{one.name}: {words}" for one, words in zip(three, heard)))
-    return heard
+    calls = [" ".join(participant.calls) for participant in participants]
+    summary = "; ".join(f"{participant.name}: {received}" for participant, received in zip(participants, calls))
+    print(f"{title}: {summary}")
+    return calls
 
 
-well = story("nothing fails", None)
-refused = story("b votes no", "vote")
-broken = story("b fails to finish", "finish")
-as_seen = (
-    well == ["vote finish"] * 3
-    and refused == ["vote abort", "vote abort", "abort"]
-    and broken == ["vote finish abort", "vote finish abort", "vote abort"]
+no_failure = run_scenario("nothing fails", None)
+voted_no = run_scenario("b votes no", "vote")
+failed_finish = run_scenario("b fails to finish", "finish")
+reproduced = (
+    no_failure == ["vote finish"] * 3
+    and voted_no == ["vote abort", "vote abort", "abort"]
+    and failed_finish == ["vote finish abort", "vote finish abort", "vote abort"]
 )
-sys.exit(not as_seen)
+sys.exit(not reproduced)
 PY

@@ -24,17 +24,17 @@ import sys
 import threading
 import time
 
-folder, program = sys.argv[1:]
-asked = {}
+directory, program = sys.argv[1:]
+owners = {}
 
 
-class Server(socketserver.StreamRequestHandler):
+class Handler(socketserver.StreamRequestHandler):
     """A memcached stub that misses on every read and records which server was queried."""
 
     def handle(self):
         for line in self.rfile:
             if line.startswith(b"get "):
-                asked[line.split()[1]] = self.server.server_address[1]
+                owners[line.split()[1]] = self.server.server_address[1]
                 self.wfile.write(b"END\r\n")
 
 
@@ -43,26 +43,26 @@ def free_port():
         return server.getsockname()[1]
 
 
-class Host(socketserver.ThreadingTCPServer):
+class Server(socketserver.ThreadingTCPServer):
     daemon_threads = True
     allow_reuse_address = True
 
 
-hosts = [Host(("127.0.0.1", 0), Server) for _ in range(4)]
-for host in hosts:
-    threading.Thread(target=host.serve_forever, daemon=True).start()
+backends = [Server(("127.0.0.1", 0), Handler) for _ in range(4)]
+for backend in backends:
+    threading.Thread(target=backend.serve_forever, daemon=True).start()
 
 
-def shares(hash_line):
+def key_counts(hash_line):
     """Returns the key count per server, in descending order."""
-    asked.clear()
+    owners.clear()
     port = free_port()
     servers = "".join(
-        f"   - 127.0.0.1:{host.server_address[1]}:1 cache{place}\n" for place, host in enumerate(hosts, 1)
+        f"   - 127.0.0.1:{backend.server_address[1]}:1 cache{number}\n" for number, backend in enumerate(backends, 1)
     )
-    with open(f"{folder}/conf.yml", "w") as file:
+    with open(f"{directory}/conf.yml", "w") as file:
         file.write(f"pool:\n  listen: 127.0.0.1:{port}\n  distribution: ketama\n{hash_line}  servers:\n{servers}")
-    options = ["-c", f"{folder}/conf.yml", "-s", str(free_port()), "-o", f"{folder}/log"]
+    options = ["-c", f"{directory}/conf.yml", "-s", str(free_port()), "-o", f"{directory}/log"]
     proxy = subprocess.Popen([program, *options], stderr=subprocess.DEVNULL)
     try:
         for _ in range(50):
@@ -74,20 +74,20 @@ def shares(hash_line):
                 pass
         else:
             sys.exit(2)
-        answers = client.makefile("rb")
+        responses = client.makefile("rb")
         for key in range(1000):
             client.sendall(b"get user:%d\r\n" % key)
-            answers.readline()
+            responses.readline()
     finally:
         proxy.terminate()
         proxy.wait()
-    counts = [sum(port == host.server_address[1] for port in asked.values()) for host in hosts]
+    counts = [sum(port == backend.server_address[1] for port in owners.values()) for backend in backends]
     return sorted(counts, reverse=True)
 
 
-default, md5 = shares(""), shares("  hash: md5\n")
-print("keys of 1000 on each of four servers: default hash", default, "· md5", md5)
-is_as_told = default[0] > 500 and default[-1] < 100 and md5[0] < 350 and md5[-1] > 150
-sys.exit(0 if is_as_told else 1)
+default, md5 = key_counts(""), key_counts("  hash: md5\n")
+print(f"keys (of 1000) on each of four servers: default hash {default}; md5 {md5}")
+reproduced = default[0] > 500 and default[-1] < 100 and md5[0] < 350 and md5[-1] > 150
+sys.exit(0 if reproduced else 1)
 PY
 LD_LIBRARY_PATH=$(echo "$dir"/usr/lib/*-linux-gnu) python3 "$dir/measure.py" "$dir" "$dir/usr/sbin/nutcracker"

@@ -21,10 +21,10 @@ NODE_PATH=$dir/node_modules node -e '
         const text = doc.getText("text");
         const undo = new Y.UndoManager(text);
         return {
-            insert: (at, words) => text.insert(at, words),
-            remove: (at, length) => text.delete(at, length),
+            insert: (index, content) => text.insert(index, content),
+            remove: (index, length) => text.delete(index, length),
             undo: () => undo.undo(),
-            forget: () => undo.clear(),
+            clearHistory: () => undo.clear(),
             read: () => text.toString(),
             send: () => Y.encodeStateAsUpdate(doc),
             receive: (update) => Y.applyUpdate(doc, update, "another replica"),
@@ -35,10 +35,10 @@ NODE_PATH=$dir/node_modules node -e '
         const text = doc.getText("text");
         const undo = new UndoManager(doc, { mergeInterval: 0 });
         return {
-            insert: (at, words) => (text.insert(at, words), doc.commit()),
-            remove: (at, length) => (text.delete(at, length), doc.commit()),
+            insert: (index, content) => (text.insert(index, content), doc.commit()),
+            remove: (index, length) => (text.delete(index, length), doc.commit()),
             undo: () => undo.undo(),
-            forget: () => undo.clear(),
+            clearHistory: () => undo.clear(),
             read: () => text.toString(),
             send: () => doc.export({ mode: "update" }),
             receive: (update) => doc.import(update),
@@ -46,7 +46,7 @@ NODE_PATH=$dir/node_modules node -e '
     }
 
     // Returns the text after the deletion, after one undo and after both.
-    function story(title, create) {
+    function runScenario(title, create) {
         const [ann, bob] = [create(), create()];
         const sync = () => {
             bob.receive(ann.send());
@@ -55,15 +55,15 @@ NODE_PATH=$dir/node_modules node -e '
         };
         ann.insert(0, "pay not now");
         sync();
-        ann.forget();
-        for (const one of [ann, bob]) one.remove(4, 4);
+        ann.clearHistory();
+        for (const user of [ann, bob]) user.remove(4, 4);
         const texts = [sync()];
-        for (const one of [ann, bob]) {
-            one.undo();
+        for (const user of [ann, bob]) {
+            user.undo();
             texts.push(sync());
         }
-        console.log(`${title}: both delete: "${texts[0]}"; one undoes: "${texts[1]}"; the other too: "${texts[2]}"`);
+        console.log(`${title}: both delete: "${texts[0]}"; one undoes: "${texts[1]}"; both undo: "${texts[2]}"`);
         return texts.join("|") === "pay now|pay not now|pay not not now";
     }
-    process.exit(story("yjs", yjs) && story("loro", loro) ? 0 : 1);
+    process.exit(runScenario("yjs", yjs) && runScenario("loro", loro) ? 0 : 1);
 '
