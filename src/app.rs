@@ -22,8 +22,8 @@ use crate::state::intent::{HistoryInput, Intent, ThemeChoice};
 use crate::state::preferences;
 use crate::strings;
 
-/// The URL fragment of the diagram rendering benchmark.
-const BENCH_FRAGMENT: &str = "bench:stage";
+/// The URL fragment of the diagram rendering benchmark, and its former name.
+const BENCH_FRAGMENTS: [&str; 2] = ["bench:diagram", "bench:stage"];
 
 /// The page being displayed.
 enum Page {
@@ -68,7 +68,7 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
     let route = Route::current();
     if let Route::Run(spec) = &route {
         panic_screen::set_run_spec(spec);
-        if spec == BENCH_FRAGMENT {
+        if BENCH_FRAGMENTS.contains(&spec.as_str()) {
             return None;
         }
         if let Some(run) = open_initial(embed::expand_lab_id(spec.clone())).await {
@@ -224,7 +224,7 @@ impl App {
                 self.page = Page::Home;
                 panic_screen::set_run_spec("");
             }
-            Route::Run(spec) if spec == BENCH_FRAGMENT => self.page = Page::Bench,
+            Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => self.page = Page::Bench,
             Route::Run(spec) => {
                 if let Some(run) = self.open(embed::expand_lab_id(spec)) {
                     run.0.restore_branches();
@@ -281,7 +281,7 @@ impl App {
     fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
         let spec = match msg {
             Msg::UrlChanged => match Route::current() {
-                Route::Run(spec) if spec == BENCH_FRAGMENT => {
+                Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => {
                     return lazy::bench_renderer().is_none().then_some(Chunk::Bench);
                 }
                 Route::Run(spec) => embed::expand_lab_id(spec),

@@ -44,7 +44,7 @@ pub(crate) trait RunLoader {
 }
 
 /// The root component's interface to an open run.
-pub(crate) trait OpenRun {
+pub(crate) trait LoadedRun {
     /// Returns the document title, including the open lesson's title if any.
     fn title(&self, lesson: Option<&str>, lang: Lang) -> String;
     /// Renders the run's lab page.
@@ -76,7 +76,7 @@ pub(crate) struct PageContext {
 
 /// A type-erased open run, compared by identity.
 #[derive(Clone)]
-pub(crate) struct SharedRun(pub(crate) Rc<dyn OpenRun>);
+pub(crate) struct SharedRun(pub(crate) Rc<dyn LoadedRun>);
 
 impl PartialEq for SharedRun {
     fn eq(&self, other: &Self) -> bool {

@@ -1,6 +1,6 @@
 //! The notice bar at the top of the page, with buttons that suggest a next step.
 
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
@@ -82,7 +82,7 @@ impl Notice {
 
 /// Returns actions that demonstrate the variant's counterexample. Empty for a correct variant.
 pub(crate) fn counterexample_actions(session: &Session) -> Vec<NoticeAction> {
-    let lessons = challenge::sources(session.variant()).iter();
+    let lessons = counterexample_lessons::sources(session.variant()).iter();
     lessons.map(|lesson| (lesson.title, Intent::Lesson(LessonIntent::Open(lesson.id)))).collect()
 }
 

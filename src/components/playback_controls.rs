@@ -38,7 +38,7 @@ pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
 }
 
 /// Renders the controls that are always visible on a phone.
-pub(crate) fn dock_row(props: &PlaybackControlsProps) -> Html {
+pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
     let next_speed = next_preset(props.speed);
     let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Speed(next_speed));
     html! {
@@ -150,7 +150,7 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
 fn run_to_buttons(props: &PlaybackControlsProps) -> Html {
     let more = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::RunUntil)));
     html! {
-        <div class="until" role="group" aria-label={strings::RUN_TO.get(props.lang)}>
+        <div class="run-to-buttons" role="group" aria-label={strings::RUN_TO.get(props.lang)}>
             <span class="label" aria-hidden="true">{ strings::RUN_TO.get(props.lang) }</span>
             { for STOPS.iter().map(|&(stop, id, name)| stop_button(props, stop, id, name)) }
             <button type="button" data-stop="more" aria-haspopup="dialog" aria-keyshortcuts="R" onclick={more}>{ strings::MORE_STOPS.get(props.lang) }</button>

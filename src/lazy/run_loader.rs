@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::components::error_card::{InvalidRun, invalid_run_card};
 use crate::lazy::{
-    ImportFailure, ImportSource, LocalBoxFuture, OpenRun, PageContext, RunError, RunLoader, SharedRun,
+    ImportFailure, ImportSource, LoadedRun, LocalBoxFuture, PageContext, RunError, RunLoader, SharedRun,
     SharedRunError,
 };
 use crate::pages::lab::LabPage;
@@ -101,7 +101,7 @@ impl From<SessionHandle> for SharedRun {
     }
 }
 
-impl OpenRun for SessionHandle {
+impl LoadedRun for SessionHandle {
     fn title(&self, lesson: Option<&str>, lang: Lang) -> String {
         let session = self.read();
         let lab = session.lab().title.get(lang);

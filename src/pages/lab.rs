@@ -111,7 +111,7 @@ pub(crate) struct LabPage {
     /// The item hovered in a text or in the legend.
     highlight: Highlight,
     /// The nodes emphasised by the lesson.
-    spotlight: Vec<NodeId>,
+    highlighted_nodes: Vec<NodeId>,
     view_mode: ViewMode,
     view_before_presentation: ViewMode,
     tool: Option<Tool>,
@@ -166,7 +166,7 @@ impl Component for LabPage {
             selection: Selection::Nothing,
             shows_popover: false,
             highlight: Highlight::Nothing,
-            spotlight: Vec::new(),
+            highlighted_nodes: Vec::new(),
             view_mode: ViewMode::for_session(&ctx.props().opened.read()),
             view_before_presentation: ViewMode::Inspect,
             tool: None,
@@ -298,7 +298,7 @@ impl LabPage {
     fn reset_view_state(&mut self) {
         self.selection = Selection::Nothing;
         self.highlight = Highlight::Nothing;
-        self.spotlight.clear();
+        self.highlighted_nodes.clear();
         self.shared_tool.set(None);
         self.tool = None;
         self.stop_playback();
@@ -383,7 +383,7 @@ impl LabPage {
         let session = self.handle.read();
         let is_dashboard = self.is_on_call();
         // A lesson selects its subject for the inspector, and the diagram already outlines it.
-        let is_outlined = matches!(self.selection, Selection::Node(node) if !self.shows_popover && self.spotlight.contains(&node));
+        let is_outlined = matches!(self.selection, Selection::Node(node) if !self.shows_popover && self.highlighted_nodes.contains(&node));
         let view = PaintOptions {
             lang: ctx.props().lang,
             theme: ctx.props().resolved_theme,
@@ -397,7 +397,7 @@ impl LabPage {
             selection: if is_outlined { Selection::Nothing } else { self.selection },
             highlight: match self.highlight {
                 _ if is_dashboard => ResolvedHighlight::default(),
-                Highlight::Nothing => ResolvedHighlight::spotlight(&self.spotlight),
+                Highlight::Nothing => ResolvedHighlight::highlighted_nodes(&self.highlighted_nodes),
                 highlight => ResolvedHighlight::resolve(highlight, &session),
             },
         };
@@ -466,7 +466,7 @@ impl LabPage {
     /// Starts playback.
     fn play(&mut self, ctx: &Context<Self>) {
         self.playback.set_target(PlaybackTarget::Continuous);
-        self.spotlight.clear();
+        self.highlighted_nodes.clear();
         self.live_region.on_playback_start(self.handle.read().step());
         self.request_frame(ctx);
     }
@@ -474,10 +474,10 @@ impl LabPage {
     /// Animates the run to a target position, or jumps there under reduced motion.
     fn play_animation(&mut self, ctx: &Context<Self>, animation: CursorTransition) {
         self.playback.set_target(PlaybackTarget::Transition(animation));
-        self.spotlight.clear();
+        self.highlighted_nodes.clear();
         // A step's text appears first and says what to watch.
         if self.lesson_state.active().is_some_and(LessonProgress::is_in_transition) {
-            self.apply_spotlight();
+            self.highlight_step_nodes();
         }
         self.live_region.on_playback_start(self.handle.read().step());
         if listeners::prefers_reduced_motion() {

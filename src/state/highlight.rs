@@ -56,7 +56,7 @@ impl ResolvedHighlight {
     }
 
     /// Highlights the nodes that a lesson step is about.
-    pub(crate) fn spotlight(nodes: &[NodeId]) -> Self {
+    pub(crate) fn highlighted_nodes(nodes: &[NodeId]) -> Self {
         Self { nodes: (!nodes.is_empty()).then(|| Rc::from(nodes)), kind: None }
     }
 

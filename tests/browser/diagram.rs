@@ -203,7 +203,7 @@ fn swipe_creates_partition(lab: &'static Lab) {
 
 /// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.
 fn animates_1000_nodes_and_2000_messages() {
-    let mut page = Page::open("#bench:stage", View::DESKTOP);
+    let mut page = Page::open("#bench:diagram", View::DESKTOP);
     page.wait_for("document.querySelector('.bench output')?.textContent.includes('median')");
     let read_report = |page: &mut Page| page.eval("document.querySelector('.bench output').textContent");
     let first = read_report(&mut page).as_str().unwrap().to_owned();

@@ -30,7 +30,7 @@ fn select_node(page: &mut Page, (node, at): (NodeId, Point)) {
     page.click_at(at.0, at.1);
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'
-            && document.querySelector('.inspector .subject b')?.innerText.match(/\\b{node}\\b/)"
+            && document.querySelector('.inspector .selection-header b')?.innerText.match(/\\b{node}\\b/)"
     ));
 }
 
@@ -173,10 +173,10 @@ fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
         "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
     ));
     assert!(
-        text_content(&mut page, ".inspector .subject span").contains(" → "),
+        text_content(&mut page, ".inspector .selection-header span").contains(" → "),
         "sender and receiver missing"
     );
-    assert!(!text_content(&mut page, ".inspector .subject b").is_empty(), "message name missing");
+    assert!(!text_content(&mut page, ".inspector .selection-header b").is_empty(), "message name missing");
 
     page.click(".inspector .context-actions button.fault[aria-keyshortcuts=D]");
     wait_for_url(&mut page, "drop.", true);

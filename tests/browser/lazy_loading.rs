@@ -52,7 +52,7 @@ fn offline_navigation_resumes_when_back_online() {
     let mut page = open_first_lab(&site);
     let next = LABS[1];
     set_offline(&mut page, true);
-    page.eval(&format!("location.hash = '{}', true", next.miniature));
+    page.eval(&format!("location.hash = '{}', true", next.preview_spec));
     page.wait_for(ERROR_CARD_JS);
     assert_eq!(page.eval(&format!("{ERROR_CARD_JS}.querySelector('[data-recovery]')")), json!(null));
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
@@ -72,7 +72,7 @@ fn chunk_from_another_build_is_rejected() {
     let mut corrupted = content.clone();
     *corrupted.last_mut().unwrap() ^= 1;
     fs::write(&file, corrupted).unwrap();
-    page.eval(&format!("location.hash = '{}', true", next.miniature));
+    page.eval(&format!("location.hash = '{}', true", next.preview_spec));
     page.wait_for(&format!("{ERROR_CARD_JS}?.querySelector('[data-recovery=reload]')"));
     assert_eq!(current_step(&mut page), 40, "the run should be unchanged");
 

@@ -10,6 +10,7 @@
 
 mod accessibility;
 mod axe;
+mod benchmarks;
 mod compare;
 mod controls;
 mod diagram;
@@ -31,13 +32,13 @@ mod lessons;
 mod malformed_links;
 mod memory;
 mod missing_browser_features;
+mod network_policy;
 mod offline;
 mod onboarding;
 mod panels;
 mod phone;
 mod playback;
 mod playground;
-mod requests;
 mod responsive;
 mod screen_reader;
 mod selftest;
@@ -47,9 +48,12 @@ mod single_file;
 mod site_fixtures;
 mod smoke;
 mod spacetime;
-mod speed;
 mod time_travel;
 mod user_lessons;
+
+/// Simulations run 10 to 20% faster with this allocator than with glibc's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> std::process::ExitCode {
     // Modules with long tests come first, so that all threads finish at about the same time.
@@ -83,7 +87,7 @@ fn main() -> std::process::ExitCode {
         phone::CHECKS,
         playback::CHECKS,
         playground::CHECKS,
-        requests::CHECKS,
+        network_policy::CHECKS,
         responsive::CHECKS,
         screen_reader::CHECKS,
         selftest::CHECKS,
@@ -92,6 +96,6 @@ fn main() -> std::process::ExitCode {
         single_file::CHECKS,
         smoke::CHECKS,
         spacetime::CHECKS,
-        speed::CHECKS,
+        benchmarks::CHECKS,
     ])
 }

@@ -86,7 +86,7 @@ fn repeated_navigation_does_not_leak() {
     let mut page = load_at(LABS[0], 60, View::DESKTOP);
     let mut samples = Vec::new();
     for _ in 0..8 {
-        for hash in ["", LABS[1].miniature, LABS[0].miniature] {
+        for hash in ["", LABS[1].preview_spec, LABS[0].preview_spec] {
             page.eval(&format!("location.hash = '{hash}'"));
             let selector = if hash.is_empty() { ".home" } else { ".diagram-canvas" };
             page.wait_for(&format!("document.querySelector('{selector}')"));

@@ -134,14 +134,14 @@ fn first_time_visitor_completes_goal_on_phone() {
     toggle_pause(&mut page);
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
     page.fast_forward_until("document.querySelector('.app').dataset.nowUs > 620000");
-    page.tap(".dock .play");
+    page.tap(".playback-bar .play");
     toggle_pause(&mut page);
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");
     page.wait_for(
-        "['.ending', '.faults', '.dock'].every(it => document.querySelector(it)?.checkVisibility())",
+        "['.lesson-end', '.faults', '.playback-bar'].every(it => document.querySelector(it)?.checkVisibility())",
     );
-    page.tap(".ending .btn:not(.primary)");
+    page.tap(".lesson-end .btn:not(.primary)");
     page.wait_for("document.querySelector('.lesson-list [data-lesson=first-election] .pass')");
     page.finish();
 }

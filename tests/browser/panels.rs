@@ -107,7 +107,7 @@ fn inspector_shows_changes_and_steps_by_node(lab: &'static Lab) {
     let session = native_session_at_cursor(&mut page, lab);
     let node = session.world().nodes().next().unwrap().id;
     let name = session.node_name(node, faultscope_framework::lab::i18n::Lang::En);
-    assert!(text_content(&mut page, ".inspector .subject b").starts_with(&name), "{name}");
+    assert!(text_content(&mut page, ".inspector .selection-header b").starts_with(&name), "{name}");
     let last_node_step = |before: u64| {
         let entries = session.run().index().range(0..before as usize);
         entries.iter().rposition(|entry| entry.node() == Some(node)).map(|index| index as u64 + 1)
@@ -208,7 +208,7 @@ fn skipped_lesson_is_not_marked_done() {
         page.click(".lesson-nav .primary");
         page.wait_for(&format!("document.querySelector('.lesson .label').textContent !== {progress}"));
     }
-    page.click(".ending .btn:not(.primary)");
+    page.click(".lesson-end .btn:not(.primary)");
     page.wait_for(&format!("document.querySelector({lesson:?})?.querySelector('.pass') === null"));
     page.finish();
 }

@@ -37,13 +37,13 @@ fn every_tab_opens_its_panel_and_fits(lab: &'static Lab) {
 fn touch_steps_plays_and_scrubs() {
     let lab = LABS[0];
     let mut page = open_at(lab, 60, View::PHONE);
-    page.tap(".dock .forward");
+    page.tap(".playback-bar .forward");
     wait_for_step(&mut page, 61);
-    page.tap(".dock .back");
+    page.tap(".playback-bar .back");
     wait_for_step(&mut page, 60);
-    page.tap(".dock .play");
+    page.tap(".playback-bar .play");
     page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
-    page.tap(".dock .play");
+    page.tap(".playback-bar .play");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
     let before = now_us(&mut page);

@@ -35,9 +35,9 @@ const CHECK_LAYOUT_JS: &str = "(() => {
     const [canvas] = shown('.diagram-canvas'), diagram = box(canvas);
     const hits = (one, other) => one.left < other.right - 1 && other.left < one.right - 1
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
-    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .dock, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
+    for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
-    for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .dock .row'))
+    for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .playback-bar .row'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
                 || box(button).left < box(bar).left - 1))

@@ -57,7 +57,7 @@ fn shell_shows_only_linked_lab() {
     for (language, lang) in [(Language::English, Lang::En), (Language::Chinese, Lang::Zh)] {
         for lab in LABS {
             let view = View { language, ..View::PHONE };
-            let mut page = open(&site, &format!("#{}", lab.miniature), view);
+            let mut page = open(&site, &format!("#{}", lab.preview_spec), view);
             let text = page.eval("document.querySelector('.shell main').innerText");
             let text = text.as_str().unwrap();
             assert!(text.contains(lab.title.get(lang)) && text.contains(lab.problem.get(lang)), "{text}");

@@ -44,7 +44,7 @@ pub(crate) enum Command {
     History(HistoryArgs),
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
-    /// Print lessons and verify their claims, also in Markdown files.
+    /// Print lessons and check their assertions, also in Markdown files.
     #[command(alias = "story")]
     Lesson(LessonArgs),
     /// Grade a directory of submitted runs against a goal.

@@ -10,10 +10,11 @@
 use std::io::Write;
 use std::time::Duration;
 
+use faultscope_framework::examples::benchmark::{datagrams, gossip};
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::format_fingerprint;
-use faultscope_labs::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, datagrams, gossip, seek_positions};
+use faultscope_labs::bench::{PROGRAM_WORKLOAD, WORKLOADS, Workload, seek_positions};
 use faultscope_labs::{LABS, catalogue};
 use faultscope_sim::{Run, RunSpec};
 use serde_json::{Value, json};

@@ -8,7 +8,7 @@ use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{
-    Bounds, DiskModel, Limit, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
+    Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };
 use serde_json::{Map, Value, json};
 
@@ -45,7 +45,10 @@ pub(crate) fn execute(args: &ExploreArgs, out: &mut dyn Write) -> Result<CliOutc
             || matches!(result.verdict, SearchVerdict::LimitExceeded | SearchVerdict::Vacuous)
     };
     let has_failed = results.iter().any(|result| result.is_claimed && fails(result));
-    let is_truncated = explorer.limits().iter().any(|limit| matches!(limit, Limit::States | Limit::Memory));
+    let is_truncated = explorer
+        .limits()
+        .iter()
+        .any(|limit| matches!(limit, IncompleteReason::States | IncompleteReason::Memory));
     Ok(if has_failed || is_truncated { CliOutcome::Failed } else { CliOutcome::Passed })
 }
 

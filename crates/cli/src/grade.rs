@@ -6,7 +6,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use faultscope_core::collections;
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
 use faultscope_framework::lab::Lab;
@@ -150,10 +150,12 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
         Some((lab, lab.variant(variant)?))
     });
     let text = match naive {
-        Some((lab, variant)) => challenge::lesson_text(lab, variant, &challenge::CHALLENGE_LESSON)
-            .ok_or_else(|| {
-                input_error(&"this variant has no goal: it is correct or fails without any action")
-            })?,
+        Some((lab, variant)) => {
+            counterexample_lessons::lesson_text(lab, variant, &counterexample_lessons::CHALLENGE_LESSON)
+                .ok_or_else(|| {
+                    input_error(&"this variant has no goal: it is correct or fails without any action")
+                })?
+        }
         None => lesson::load_source(name)?,
     };
     let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;

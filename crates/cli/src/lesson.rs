@@ -155,9 +155,9 @@ fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Writ
     let (step, time) = (session.step(), format_seconds(session.now_us()));
     writeln!(out, "\n{number}. {}", player.narration(lang))?;
     writeln!(out, "   step {step}, {time}")?;
-    let spots: Vec<String> = player.spotlight().iter().map(ToString::to_string).collect();
-    if !spots.is_empty() {
-        writeln!(out, "   spotlight: {}", spots.join(" "))?;
+    let highlighted: Vec<String> = player.highlighted_nodes().iter().map(ToString::to_string).collect();
+    if !highlighted.is_empty() {
+        writeln!(out, "   highlight: {}", highlighted.join(" "))?;
     }
     if let Some(question) = player.question() {
         print_question(player, question, lang, out)?;

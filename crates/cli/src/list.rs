@@ -117,7 +117,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "broken_by": localized_json(lab.broken_by),
         "runs_user_code": lab.variants.iter().any(|variant| variant.coding_task().is_some()),
         "opening": lab.opening,
-        "miniature": lab.miniature,
+        "miniature": lab.preview_spec,
         "variants": variants,
         "properties": properties,
         "stories": lessons.iter().map(lesson_json).collect::<Vec<_>>(),

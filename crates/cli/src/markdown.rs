@@ -33,7 +33,7 @@ const ATTRIBUTES: [&str; 18] = [
     "theme",
 ];
 
-/// What a block shows.
+/// The content of a block.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum BlockContent {
     /// A run spec that opens.

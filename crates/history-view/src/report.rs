@@ -15,7 +15,7 @@ const CONTEXT_CHARS: usize = 12;
 /// The number of values or keys listed in a sentence.
 const MAX_LISTED: usize = 12;
 
-/// Where a history came from, which determines what its locations are.
+/// The origin of a history, which determines how its locations are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
     /// A file: locations are lines.

@@ -163,7 +163,7 @@ fn run_porcupine(history: &History) -> Option<(bool, f64)> {
     }))
 }
 
-fn time_porcupine<S: Content>(operations: &[Operation<Store<S>>]) -> Option<(bool, f64)> {
+fn time_porcupine<S: RegisterValue>(operations: &[Operation<Store<S>>]) -> Option<(bool, f64)> {
     let (result, mut time_ms) = measure(|| porcupine_rs::check_operations_timeout(operations, TIMEOUT));
     if result == CheckResult::Unknown {
         return None;
@@ -175,7 +175,7 @@ fn time_porcupine<S: Content>(operations: &[Operation<Store<S>>]) -> Option<(boo
     Some((result == CheckResult::Ok, time_ms))
 }
 
-fn to_operations<S: Content>(
+fn to_operations<S: RegisterValue>(
     history: &History,
     mut content: impl FnMut(&Value) -> S,
 ) -> Vec<Operation<Store<S>>> {
@@ -209,17 +209,17 @@ fn to_operations<S: Content>(
 }
 
 /// The content of a register: the number of a value, or a string.
-trait Content: Clone + Debug + Default + Eq + Hash + Send + Sync {
+trait RegisterValue: Clone + Debug + Default + Eq + Hash + Send + Sync {
     fn with_suffix(&self, suffix: &str) -> Self;
 }
 
-impl Content for usize {
+impl RegisterValue for usize {
     fn with_suffix(&self, _: &str) -> Self {
         unreachable!("a history with appends holds strings")
     }
 }
 
-impl Content for String {
+impl RegisterValue for String {
     fn with_suffix(&self, suffix: &str) -> Self {
         [self, suffix].concat()
     }
@@ -237,7 +237,7 @@ enum Step<S> {
 #[derive(Clone)]
 struct Store<S>(PhantomData<S>);
 
-impl<S: Content> Model for Store<S> {
+impl<S: RegisterValue> Model for Store<S> {
     type State = S;
     type Op = (usize, Step<S>);
     type Metadata = ();

@@ -33,7 +33,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// What an operation does to its key.
+/// The effect of an operation on its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
     /// Returns this value, which is meaningful only if the outcome is [`Outcome::Ok`].
@@ -53,7 +53,7 @@ pub enum Call {
     Append(String),
 }
 
-/// How an operation ended.
+/// The completion status of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// It took effect between its invocation and its completion.
@@ -82,7 +82,7 @@ pub struct Operation {
     pub key: Value,
     /// The function and its arguments or result.
     pub call: Call,
-    /// How it ended.
+    /// The completion status.
     pub outcome: Outcome,
     /// The invocation.
     pub invoked: Event,

@@ -319,12 +319,12 @@ impl Generator {
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
         Ok(format!(
             "{}pub(crate) const LAB: faultscope_framework::lab::Lab = faultscope_framework::lab::Lab {{\n\
-             id: {:?}, family: faultscope_framework::lab::Family::{family}, title: {title}, sentence: {description},\n\
+             id: {:?}, family: faultscope_framework::lab::LabCategory::{family}, title: {title}, sentence: {description},\n\
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
              lesson_redirects: &[{redirects}], scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
-             variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", miniature: \"\", opening: \"\",\n}};\n",
+             variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\",\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
         ))

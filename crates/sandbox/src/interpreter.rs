@@ -38,13 +38,13 @@ struct RuntimeApi {
 }
 
 /// The memory of an interpreter that has evaluated `runtime.js`. Copying it is much faster than doing that again.
-struct Image {
+struct MemorySnapshot {
     pages: i32,
     bytes: Vec<u8>,
     api: RuntimeApi,
 }
 
-static IMAGE: OnceLock<Image> = OnceLock::new();
+static IMAGE: OnceLock<MemorySnapshot> = OnceLock::new();
 
 /// The reason why a call into JavaScript did not return a value.
 enum Abort {
@@ -70,7 +70,7 @@ pub(crate) struct Execution {
 /// An interpreter that runs at most one node.
 pub(crate) struct Interpreter {
     instance: Instance,
-    image: &'static Image,
+    image: &'static MemorySnapshot,
 }
 
 impl Interpreter {
@@ -88,7 +88,7 @@ impl Interpreter {
 
     /// Discards all state, evaluates `source` and calls its `init`. `config` is the JSON that `configure` expects.
     pub(crate) fn boot(&mut self, source: &str, config: &str, fuel: i32) -> Execution {
-        let Image { pages, bytes, api } = self.image;
+        let MemorySnapshot { pages, bytes, api } = self.image;
         self.execute(fuel, |instance| {
             instance.call(Export::Rewind, &[*pages])?;
             instance.write(STACK_TOP, bytes)?;
@@ -151,7 +151,7 @@ impl Interpreter {
     }
 }
 
-fn create_image(instance: &mut Instance) -> Result<Image, Abort> {
+fn create_image(instance: &mut Instance) -> Result<MemorySnapshot, Abort> {
     instance.call(Export::InitializeLibc, &[])?;
     instance.call(Export::InitializeRuntime, &[])?;
     instance.call(Export::SetMemoryLimit, &[MAX_HEAP_BYTES])?;
@@ -175,7 +175,7 @@ fn create_image(instance: &mut Instance) -> Result<Image, Abort> {
     };
     let pages = instance.call(Export::GetPages, &[])?;
     let bytes = instance.read(STACK_TOP, pages as u32 * PAGE_BYTES - STACK_TOP)?;
-    Ok(Image { pages, bytes, api })
+    Ok(MemorySnapshot { pages, bytes, api })
 }
 
 /// Copies `text` to the module's heap as a C string.

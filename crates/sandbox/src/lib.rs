@@ -10,10 +10,10 @@
 //! # Examples
 //!
 //! ```
-//! use faultscope_sandbox::{Boot, Effect, Event, Program};
+//! use faultscope_sandbox::{BootParams, Effect, Event, Program};
 //!
 //! let program = Program::new("let count = 0; export function onMessage(node) { node.log(++count); }");
-//! let start = program.boot(0, &Boot { id: "n1", node_ids: &["n1".to_owned()], stored: None, seed: 1 });
+//! let start = program.boot(0, &BootParams { id: "n1", node_ids: &["n1".to_owned()], stored: None, seed: 1 });
 //! let message = Event::Message { src: "c1", body: "{}" };
 //! let second = start.handle(10, &message).handle(20, &message);
 //! assert_eq!(second.effects(), [Effect::Log("2".into())]);
@@ -30,4 +30,4 @@ mod tests;
 
 pub use effect::{Effect, Failure, FailureKind};
 pub use instance::{LoadError, load};
-pub use process::{Boot, Event, Process, Program};
+pub use process::{BootParams, Event, Process, Program};

@@ -31,7 +31,7 @@ pub struct Program(Arc<str>);
 
 /// The circumstances in which a node starts.
 #[derive(Clone, Copy, Debug)]
-pub struct Boot<'a> {
+pub struct BootParams<'a> {
     /// The node's id.
     pub id: &'a str,
     /// The ids of all servers.
@@ -136,7 +136,7 @@ impl Program {
     }
 
     /// Evaluates the module and calls its `init`, at `now_us` on the node's clock.
-    pub fn boot(&self, now_us: u64, boot: &Boot<'_>) -> Process {
+    pub fn boot(&self, now_us: u64, boot: &BootParams<'_>) -> Process {
         let input = json!([now_us, boot.id, boot.node_ids, boot.stored.unwrap_or("null"), boot.seed]);
         Process::run(self, None, now_us, input.to_string())
     }

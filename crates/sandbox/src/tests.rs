@@ -1,12 +1,12 @@
 //! Tests of the node API, the limits and time travel.
 
-use crate::{Boot, Effect, Event, Failure, FailureKind, Process, Program};
+use crate::{BootParams, Effect, Event, Failure, FailureKind, Process, Program};
 
 const MESSAGE: Event<'_> = Event::Message { src: "c1", body: r#"{"type":"ping","msg_id":7}"# };
 
 fn boot_with(source: &str, stored: Option<&str>, seed: u32) -> Process {
     let node_ids = ["n1".to_owned(), "n2".to_owned()];
-    Program::new(source).boot(1_500, &Boot { id: "n1", node_ids: &node_ids, stored, seed })
+    Program::new(source).boot(1_500, &BootParams { id: "n1", node_ids: &node_ids, stored, seed })
 }
 
 /// Starts a program whose `onMessage` has this body, beginning on line 2.

@@ -10,7 +10,7 @@ impl Scene {
     /// (a 44-pixel target) and 6 for a mouse.
     #[must_use]
     pub fn hit_test(&self, point: Point, tolerance: f64) -> Option<HitTarget> {
-        let mut best: Option<(Cost, HitTarget)> = None;
+        let mut best: Option<(HitRank, HitTarget)> = None;
         for mark in self.marks().rev().filter(|mark| mark.hit_target != HitTarget::None) {
             let Some(cost) = cost(mark, point, tolerance) else { continue };
             if best.is_none_or(|(best_cost, _)| cost < best_cost) {
@@ -22,10 +22,10 @@ impl Scene {
 }
 
 /// A candidate's rank, lowest best: whether it is a link, then its distance plus any penalty.
-type Cost = (bool, f64);
+type HitRank = (bool, f64);
 
 /// Returns the mark's rank, or `None` if it is too far away.
-fn cost(mark: &Mark, point: Point, tolerance: f64) -> Option<Cost> {
+fn cost(mark: &Mark, point: Point, tolerance: f64) -> Option<HitRank> {
     let distance = mark.distance(point);
     let cost = match mark.hit_target {
         HitTarget::Link(..) => (true, distance),

@@ -49,13 +49,13 @@ pub use run_spec::{
 };
 pub use run_stats::{AvailabilityStats, LatencyHistogram, MessageStats, RunStats, WINDOW_US};
 pub use search::{
-    Asymmetry, Bounds, Counterexample, DiskModel, Limit, Progress, Search, SearchResult, SearchVerdict,
-    StopCondition, Symmetry, SymmetryCounts, count_symmetry_classes,
+    Bounds, Counterexample, DiskModel, IncompleteReason, Progress, Search, SearchResult, SearchVerdict,
+    StopCondition, Symmetry, SymmetryCounts, SymmetryOffReason, count_symmetry_classes,
 };
 pub use step_index::{IndexEntry, StepEntries};
 pub use type_erasure::{
     ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
     TypedFactory,
 };
-pub use typed_view::{ObserveFn, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld, WithBody};
+pub use typed_view::{ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

@@ -55,13 +55,13 @@ impl<'a, T, P> Deref for TypedRef<'a, T, P> {
 }
 
 /// A message or command with its typed body. Dereferences to the envelope `T`.
-pub struct WithBody<'a, T, B> {
+pub struct TypedEnvelope<'a, T, B> {
     envelope: &'a T,
     /// The protocol's message or command.
     pub body: &'a B,
 }
 
-impl<T, B> Deref for WithBody<'_, T, B> {
+impl<T, B> Deref for TypedEnvelope<'_, T, B> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -96,16 +96,19 @@ impl<'a, P: Protocol> TypedWorld<'a, P> {
     }
 
     /// Returns the messages in flight.
-    pub fn messages_in_flight(self) -> impl Iterator<Item = WithBody<'a, InFlightMessage, P::Message>> {
+    pub fn messages_in_flight(self) -> impl Iterator<Item = TypedEnvelope<'a, InFlightMessage, P::Message>> {
         self.erased
             .messages_in_flight()
-            .filter_map(|envelope| Some(WithBody { envelope, body: envelope.body.get()? }))
+            .filter_map(|envelope| Some(TypedEnvelope { envelope, body: envelope.body.get()? }))
     }
 
     /// Returns the commands that await a reply, with their operation ids.
-    pub fn pending_commands(self) -> impl Iterator<Item = (u64, WithBody<'a, PendingCommand, P::Command>)> {
+    pub fn pending_commands(
+        self,
+    ) -> impl Iterator<Item = (u64, TypedEnvelope<'a, PendingCommand, P::Command>)> {
         let pending = self.erased.pending_commands();
-        pending.filter_map(|(op, envelope)| Some((op, WithBody { envelope, body: envelope.body.get()? })))
+        pending
+            .filter_map(|(op, envelope)| Some((op, TypedEnvelope { envelope, body: envelope.body.get()? })))
     }
 }
 
@@ -138,8 +141,11 @@ impl<'a, P: Protocol> TypedStep<'a, P> {
     }
 
     /// Returns the messages that the step sent.
-    pub fn sent(self) -> impl Iterator<Item = WithBody<'a, SentMessage, P::Message>> {
-        self.erased.sent.iter().filter_map(|envelope| Some(WithBody { envelope, body: envelope.body.get()? }))
+    pub fn sent(self) -> impl Iterator<Item = TypedEnvelope<'a, SentMessage, P::Message>> {
+        self.erased
+            .sent
+            .iter()
+            .filter_map(|envelope| Some(TypedEnvelope { envelope, body: envelope.body.get()? }))
     }
 
     /// Returns the message that the step concerns, whether or not it was delivered.

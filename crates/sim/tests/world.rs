@@ -71,9 +71,9 @@ impl Command for ToyCommand {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-struct Added;
+struct ToyReply;
 
-impl Reply for Added {
+impl Reply for ToyReply {
     fn outcome(&self) -> Outcome {
         Outcome::Ok
     }
@@ -105,7 +105,7 @@ impl Protocol for Toy {
     type Message = ToyMessage;
     type Timer = ToyTimer;
     type Command = ToyCommand;
-    type Reply = Added;
+    type Reply = ToyReply;
     type Note = ToyNote;
     type Params = u64;
     type Stable = u64;
@@ -147,7 +147,7 @@ impl Protocol for Toy {
                 if self.waiting.iter().any(|&(pending, _)| pending == op) {
                     self.waiting.retain(|&(pending, _)| pending != op);
                     fx.cancel_timer(ToyTimer::Retry(op));
-                    fx.reply(op, Added);
+                    fx.reply(op, ToyReply);
                 }
             }
             Input::Command { op, body: ToyCommand::Add } => {

@@ -1,15 +1,15 @@
-//! The rendering benchmark at `#bench:stage`, which simulates, draws and paints 1,000 nodes and 2,000
+//! The rendering benchmark at `#bench:diagram`, which simulates, draws and paints 1,000 nodes and 2,000
 //! messages every frame.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use faultscope_core::collections::sort_by;
+use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::diagram::Frame;
-use faultscope_labs::bench::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_scene::Theme;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -57,7 +57,7 @@ pub(crate) fn BenchPage(props: &BenchProps) -> Html {
     }
     html! {
         <main class="bench">
-            <p>{ "#bench:stage · " }{ LARGE_CLUSTER_LAB.sentence.get(lang) }</p>
+            <p>{ "#bench:diagram · " }{ LARGE_CLUSTER_LAB.sentence.get(lang) }</p>
             <output ref={output} />
             <canvas class="diagram-canvas" ref={bench.canvas.node.clone()} />
         </main>

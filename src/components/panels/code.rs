@@ -80,13 +80,13 @@ pub(crate) struct CodePanel {
     is_too_large: bool,
 }
 
-/// What the editor shows for a run.
+/// The editor's contents for a run.
 struct EditorContents {
     task: &'static CodingTask,
     draft: Draft,
     text: String,
     /// The run's setting value, if it is the solution or someone else's program. Those are read-only.
-    foreign: Option<&'static str>,
+    read_only_code: Option<&'static str>,
     /// Whether the text is the program that is running.
     is_running: bool,
 }
@@ -98,7 +98,13 @@ impl EditorContents {
         let (running, own) = (task.source(session.settings()), draft.source());
         let is_own = draft::is_own(value) || own.as_deref() == Some(&running);
         let text = own.filter(|_| is_own).unwrap_or_else(|| running.to_string());
-        Some(Self { task, draft, foreign: (!is_own).then_some(value), is_running: text == running, text })
+        Some(Self {
+            task,
+            draft,
+            read_only_code: (!is_own).then_some(value),
+            is_running: text == running,
+            text,
+        })
     }
 }
 
@@ -133,7 +139,9 @@ impl Component for CodePanel {
                 }
                 contents.draft.replace(text, contents.task.starter);
             }
-            Msg::Run if contents.foreign.is_some() || self.set_own_program(&mut spec, &contents.text) => {
+            Msg::Run
+                if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text) =>
+            {
                 show(&spec);
             }
             Msg::Run => {}
@@ -146,7 +154,8 @@ impl Component for CodePanel {
                 let is_shown = self.shown_search(&contents).is_some_and(BugSearch::is_running);
                 if let Some((search, ..)) = self.search.as_mut().filter(|_| is_shown) {
                     search.stop();
-                } else if contents.foreign.is_some() || self.set_own_program(&mut spec, &contents.text) {
+                } else if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text)
+                {
                     let run = RunSpec { actions: Vec::new(), manual: false, ..spec }.to_string();
                     self.search = Some((BugSearch::new(run), contents.draft.0, contents.text));
                     self.continue_search(ctx);
@@ -220,7 +229,7 @@ impl Component for CodePanel {
         drop(session);
         let editor = self.editor.get_or_insert_with(|| create_editor(&parent, &self.on_input));
         let label = strings::CODE_EDITOR_HELP.get(ctx.props().lang);
-        editor.update(&contents.text, label, contents.foreign.is_some(), line.unwrap_or(0), is_error);
+        editor.update(&contents.text, label, contents.read_only_code.is_some(), line.unwrap_or(0), is_error);
     }
 }
 
@@ -313,7 +322,7 @@ fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
         let onclick = ctx.link().callback(move |_| Msg::Replace(text.clone()));
         html! { <button type="button" class={classes!("text-btn", class)} {onclick}>{ label.get(lang) }</button> }
     };
-    let Some(value) = contents.foreign else {
+    let Some(value) = contents.read_only_code else {
         let previous = contents.draft.previous().filter(|previous| *previous != contents.text);
         return html! {
             <>

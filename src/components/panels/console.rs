@@ -26,7 +26,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
         let ago = strings::CONSOLE_AGO
             .fill(lang, &[("time", &format_time(now_us.saturating_sub(gauge.received_us)))]);
         html! {
-            <div key={gauge.name.clone()} class={tone_class(gauge.severity)}>
+            <div key={gauge.name.clone()} class={severity_class(gauge.severity)}>
                 <dt>{ &gauge.name }</dt><dd><b>{ &gauge.value }</b><span>{ ago }</span></dd>
             </div>
         }
@@ -34,7 +34,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     let line = |line: &OnCallLogEntry| {
         let delay_us = line.received_us.saturating_sub(line.written_us);
         html! {
-            <li class={classes!(tone_class(line.severity), line.is_alert.then_some("alert"))}>
+            <li class={classes!(severity_class(line.severity), line.is_alert.then_some("alert"))}>
                 <time>{ format_time(line.written_us) }</time>
                 <b>{ session.node_name(line.from, lang) }</b>
                 <span>
@@ -59,7 +59,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     }
 }
 
-fn tone_class(tone: Severity) -> Option<&'static str> {
+fn severity_class(tone: Severity) -> Option<&'static str> {
     match tone {
         Severity::Normal => None,
         Severity::Warn => Some("pending"),

@@ -270,7 +270,7 @@ pub(super) fn button(
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let warning = fault_forms::unassumed_fault(session, &item.action).map(|kind| {
+    let warning = fault_forms::fault_outside_model(session, &item.action).map(|kind| {
         strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))])
     });
     let onclick = {
@@ -282,7 +282,7 @@ pub(super) fn button(
         <li class={item.is_advanced.then_some("advanced")}>
             <button type="button" {class} {onclick} aria-keyshortcuts={item.shortcut} title={warning.clone()}>
                 { icon(item.icon) }<span>{ &item.label }</span>
-                if warning.is_some() { <i class="gone">{ strings::OUTSIDE_FAULT_MODEL_BADGE.get(lang) }</i> }
+                if warning.is_some() { <i class="outside-model-badge">{ strings::OUTSIDE_FAULT_MODEL_BADGE.get(lang) }</i> }
                 if let Some(key) = item.shortcut { <kbd aria-hidden="true">{ key }</kbd> }
             </button>
         </li>
@@ -305,7 +305,7 @@ mod tests {
     #[test]
     fn every_node_and_message_has_actions() {
         for lab in faultscope_labs::LABS {
-            let session = faultscope_labs::open(lab.miniature).unwrap();
+            let session = faultscope_labs::open(lab.preview_spec).unwrap();
             for lang in Lang::ALL {
                 for node in session.world().nodes() {
                     assert!(!node_actions(&session, node.id, lang).is_empty(), "{} {}", lab.id, node.id);

@@ -268,7 +268,7 @@ pub(super) fn parse_random_faults(
 }
 
 /// Returns the action's fault kind if it is outside the current variant's fault model.
-pub(super) fn unassumed_fault(session: &Session, action: &Action) -> Option<FaultKind> {
+pub(super) fn fault_outside_model(session: &Session, action: &Action) -> Option<FaultKind> {
     let assumed = session.variant().info().assumptions.faults;
     action.fault_kind().filter(|kind| !assumed.contains(kind))
 }

@@ -11,8 +11,8 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::action_list::ActionList;
 use super::fault_forms::{
-    FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, links_between, parse_random_faults,
-    partition, unassumed_fault, validate,
+    FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
+    parse_random_faults, partition, validate,
 };
 use super::sheet::Sheet;
 use crate::components::icons::{Icon, icon};
@@ -281,7 +281,7 @@ fn RawActionForm(props: &FormProps) -> Html {
 fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let disabled = action.is_none();
     let action_text = action.as_ref().map(ToString::to_string).unwrap_or_default();
-    let unassumed = action.as_ref().and_then(|action| unassumed_fault(session, action));
+    let unassumed = action.as_ref().and_then(|action| fault_outside_model(session, action));
     let onclick = {
         let on_intent = on_intent.clone();
         Callback::from(move |_: MouseEvent| {

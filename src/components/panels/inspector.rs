@@ -86,7 +86,7 @@ pub(super) fn node_header(variant: &dyn Variant, session: &Session, node: &Node,
         strings::ROLE_AND_STATUS.fill(lang, &[("role", &appearance.role), ("status", state)])
     };
     html! {
-        <div class="subject">{ node_icon(&appearance, node.status) }<b>{ name_and_id(session, node.id, lang) }</b><span>{ role }</span></div>
+        <div class="selection-header">{ node_icon(&appearance, node.status) }<b>{ name_and_id(session, node.id, lang) }</b><span>{ role }</span></div>
     }
 }
 
@@ -97,7 +97,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     };
     let actions = context_actions::node_actions(session, id, lang);
     // The accent colour is reserved for changes made by the current step.
-    let is_current_step = inspection.changed_at == session.step() && inspection.changed_at > 0;
+    let is_current_step = inspection.changed_at_step == session.step() && inspection.changed_at_step > 0;
     let fields = inspection.fields.iter();
     html! {
         <>
@@ -125,7 +125,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 /// Renders buttons that seek to the node's latest, previous and next steps.
 fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
     let lang = props.lang;
-    let (id, step) = (inspection.node, inspection.changed_at);
+    let (id, step) = (inspection.node, inspection.changed_at_step);
     let node = props.handle.read().node_name(id, lang);
     let emit = |intent: Intent| props.on_intent.reform(move |_: MouseEvent| intent.clone());
     let text = match inspection.fields.iter().any(|field| field.previous.is_some()) {
@@ -203,7 +203,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     html! {
         <>
             <header>{ split_panes::heading(Pane::Inspector, strings::MESSAGE.get(lang), &props.on_intent) }<span class="muted">{ number }</span></header>
-            <div class="subject">
+            <div class="selection-header">
                 { message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
                 <span>{ describe_route(session, flight, lang) }</span>

@@ -1,7 +1,7 @@
 //! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
 //! lessons. The lab page owns the state.
 
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
 use faultscope_framework::lab::units::format_seconds;
@@ -32,7 +32,7 @@ pub(crate) struct LessonProps {
     pub origin: LessonOrigin,
 }
 
-/// Where the open lesson comes from.
+/// The origin of the open lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LessonOrigin {
     /// It is part of Faultscope.
@@ -48,7 +48,7 @@ pub(crate) enum LessonOrigin {
 pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
     let LessonProps { panel, lesson_state, origin } = props;
     let (lab, lang) = (panel.handle.read().lab(), panel.lang);
-    let challenges = challenge::sources(panel.handle.read().variant());
+    let challenges = counterexample_lessons::sources(panel.handle.read().variant());
     let container = use_node_ref();
     let title = lesson_state.title(lang);
     use_heading_focus(&container, title.clone(), matches!(lesson_state, LessonState::Loading(..)));
@@ -204,12 +204,12 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
             </div>
             // Offer the commands that the goal allows.
             if is_at_step && lesson.goal().is_some_and(|(goal, _)| goal.allows("do")) {
-                <Commands panel={panel.clone()} allowed_nodes={if lesson.is_diagram_hidden() { lesson.spotlight() } else { Vec::new() }} />
+                <Commands panel={panel.clone()} allowed_nodes={if lesson.is_diagram_hidden() { lesson.highlighted_nodes() } else { Vec::new() }} />
             }
             // The style sheet shows this only when the sidebar is hidden.
             if lesson.goal().is_none() && !lesson.is_diagram_hidden() { <LogTablePanel ..panel.clone() /> }
             // Counterexample walkthroughs also show the variant's pseudocode.
-            if [challenge::REPLAY_LESSON.id, challenge::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
+            if [counterexample_lessons::REPLAY_LESSON.id, counterexample_lessons::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
                 { about::pseudocode(&panel.handle.read(), lang) }
             }
             // This comes last, so that Next is in the same place in every step.
@@ -243,7 +243,7 @@ fn end_view(
             <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
             <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
             <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
-            <div class="ending">
+            <div class="lesson-end">
                 <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
                 if let Some(link) = next_lab {
                     { link }
@@ -265,7 +265,7 @@ fn standalone_end_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
             <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
             <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
             <p class="narration">{ strings::STANDALONE_LESSON_ENDED_HELP.get(lang) }</p>
-            <div class="ending">
+            <div class="lesson-end">
                 <button type="button" class="btn leave-lesson" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
                 <button type="button" class="btn" onclick={cx.on_click(LessonIntent::GoTo(0))}>{ strings::REPLAY_LESSON.get(lang) }</button>
             </div>

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
@@ -85,8 +85,9 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     // If the run has no actions yet, start near a known violation.
     let session = props.handle.read();
     let (lab, variant) = (session.lab(), session.variant());
-    let has_counterexample =
-        *use_memo(variant.info().id, |_| challenge::run_before_violation(lab, variant).is_some());
+    let has_counterexample = *use_memo(variant.info().id, |_| {
+        counterexample_lessons::run_before_violation(lab, variant).is_some()
+    });
     let near_violation = use_state(|| has_counterexample && session.run().actions().is_empty());
     let status = use_state(Status::default);
     let cancel_flag = use_mut_ref(|| Rc::new(Cell::new(false)));

@@ -118,7 +118,7 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let actions = context_actions::message_actions(flight, props.lang);
     let content = html! {
         <>
-            <div class="subject">
+            <div class="selection-header">
                 { inspector::message_icon(kind, flight.body.is_reply()) }
                 <b>{ name }</b>
                 <span>{ inspector::describe_route(session, flight, props.lang) }</span>

@@ -206,7 +206,7 @@ impl SpacetimeCanvas {
     }
 
     pub(crate) fn is_collapsed(&self) -> bool {
-        self.is_collapsed.get().unwrap_or_else(listeners::is_cramped)
+        self.is_collapsed.get().unwrap_or_else(listeners::should_collapse_spacetime)
     }
 
     pub(super) fn set_collapsed(&self, is_collapsed: bool) {

@@ -91,7 +91,7 @@ pub(super) fn menu(
             <Menu class="lanes-menu" trigger={html! { { strings::LANES.get(lang) } }}>
                 <div onclick={keep_open}>
                     if default_order.iter().filter(|node| node.is_client()).count() > 1 {
-                        <label class="lane-share">
+                        <label class="merge-client-lanes">
                             <input type="checkbox" checked={is_merged} onchange={on_command.reform(|event: Event| {
                                 LaneCommand::MergeClients(event.target_dyn_into::<HtmlInputElement>().is_some_and(|checkbox| checkbox.checked()))
                             })} />

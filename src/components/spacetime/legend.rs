@@ -36,22 +36,27 @@ pub(super) fn legend(
 }
 
 /// A kind of message that the run has sent.
-struct SentKind {
+struct SentMessageKind {
     name: &'static str,
     color: u8,
     is_reply: bool,
 }
 
-fn kinds_sent(session: &Session) -> Vec<SentKind> {
+fn kinds_sent(session: &Session) -> Vec<SentMessageKind> {
     let tally = &session.run().head().stats;
     let known = tally.messages().iter().filter_map(|kind| {
         let color = session.lab().message_kind(kind.name)?.ink;
-        Some(SentKind { name: kind.name, color, is_reply: kind.is_reply })
+        Some(SentMessageKind { name: kind.name, color, is_reply: kind.is_reply })
     });
     known.collect()
 }
 
-fn legend_entry(sent: &[SentKind], color: u8, highlight: Highlight, on_intent: &Callback<Intent>) -> Html {
+fn legend_entry(
+    sent: &[SentMessageKind],
+    color: u8,
+    highlight: Highlight,
+    on_intent: &Callback<Intent>,
+) -> Html {
     let is_active = highlight == Highlight::MessageKind(color);
     let next = if is_active { Highlight::Nothing } else { Highlight::MessageKind(color) };
     let onclick = on_intent.reform(move |_: MouseEvent| Intent::Highlight(next));

@@ -333,7 +333,7 @@ fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[Timelin
     let end = scale.x(session.end_us());
     html! {
         <g class="bar">
-            <rect class="ahead" x={px(scale.left)} y={px(layout.bar_top)} width={px(scale.width)} height={px(BAR_HEIGHT_PX)} />
+            <rect class="timeline-track" x={px(scale.left)} y={px(layout.bar_top)} width={px(scale.width)} height={px(BAR_HEIGHT_PX)} />
             <rect class="played" x={px(scale.left)} y={px(layout.bar_top)} width={px(end - scale.left)} height={px(BAR_HEIGHT_PX)} />
             { for marks::epoch_spans(session, scale).iter().map(|span| render_epoch(span, layout, marks)) }
         </g>

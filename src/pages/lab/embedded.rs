@@ -15,7 +15,7 @@ use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::{Icon, icon};
 use crate::components::panels::assumption_warning;
-use crate::components::playback_controls::dock_row;
+use crate::components::playback_controls::playback_bar_row;
 use crate::platform::{embed, host};
 use crate::state::intent::{Intent, LessonIntent};
 use crate::state::lesson::LessonState;
@@ -81,10 +81,10 @@ impl LabPage {
                 if !matches!(self.lesson_state, LessonState::About) {
                     <div class="lesson-pane">{ self.view_lesson(self.panel_props(lang, on_intent)) }</div>
                 }
-                <div class="dock">
+                <div class="playback-bar">
                     { assumption_warning(&self.handle.read(), "", lang) }
                     { self.view_timeline(lang, on_intent) }
-                    { dock_row(&self.playback_props(lang, on_intent)) }
+                    { playback_bar_row(&self.playback_props(lang, on_intent)) }
                     <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
                         aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
                     { embed::full_page_link(move || handle.read().link(), lang) }

@@ -16,7 +16,9 @@ use crate::components::notice::Notice;
 use crate::components::panels::{
     ComparisonSummary, LessonOrigin, LessonProps, PanelProps, fault_bar, legend_sheet,
 };
-use crate::components::playback_controls::{PlaybackControlsProps, dock_row, playback_controls, time_panel};
+use crate::components::playback_controls::{
+    PlaybackControlsProps, playback_bar_row, playback_controls, time_panel,
+};
 use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::{Pane, splitter};
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
@@ -216,7 +218,7 @@ impl LabPage {
             return html! {
                 <>
                     <div class="panel">{ costs }</div>
-                    <div class="dock">{ timelines }{ dock_row(&self.playback_props(lang, on_intent)) }</div>
+                    <div class="playback-bar">{ timelines }{ playback_bar_row(&self.playback_props(lang, on_intent)) }</div>
                 </>
             };
         }
@@ -237,7 +239,7 @@ impl LabPage {
             <>
                 <p class="status-line">{ self.live_region.status(&self.handle.read(), lang) }</p>
                 if self.screen_class == ScreenClass::Phone {
-                    <div class="dock">{ timeline }{ dock_row(&controls) }</div>
+                    <div class="playback-bar">{ timeline }{ playback_bar_row(&controls) }</div>
                 } else {
                     <div class="time-pane">{ playback_controls(&controls) }{ timeline }</div>
                 }
@@ -274,9 +276,9 @@ impl LabPage {
                 <div class="panel" role="tabpanel" id="panel" aria-labelledby={format!("tab-{}", tab_name(self.tab))}>
                     { self.view_tab_panel(ctx, on_intent) }
                 </div>
-                <div class="dock">
+                <div class="playback-bar">
                     { self.view_timeline(lang, on_intent) }
-                    { dock_row(&self.playback_props(lang, on_intent)) }
+                    { playback_bar_row(&self.playback_props(lang, on_intent)) }
                 </div>
             </>
         }
@@ -294,7 +296,7 @@ impl LabPage {
             is_standalone: self.comparison.borrow().is_some(),
             on_intent: on_intent.clone(),
         };
-        html! { <div class="strip" ref={self.timeline_ref.clone()}>{ timeline(&props) }</div> }
+        html! { <div class="timeline-container" ref={self.timeline_ref.clone()}>{ timeline(&props) }</div> }
     }
 
     fn tab_button(&self, tab: Tab, title: &'static str, on_intent: &Callback<Intent>) -> Html {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::run::lesson::LessonError;
@@ -73,7 +73,7 @@ impl LabPage {
     /// Looks up one of the lab's lessons, following redirects, or a walkthrough of the variant's counterexample.
     fn find_lesson(&self, id: &str) -> Option<&'static LessonSource> {
         let session = self.handle.read();
-        let mut walkthroughs = challenge::sources(session.variant()).iter().copied();
+        let mut walkthroughs = counterexample_lessons::sources(session.variant()).iter().copied();
         session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
     }
 
@@ -142,7 +142,7 @@ impl LabPage {
         let (link, lab) = (ctx.link().clone(), self.handle.read().lab().id);
         let generated = {
             let session = self.handle.read();
-            challenge::lesson_text(session.lab(), session.variant(), source)
+            counterexample_lessons::lesson_text(session.lab(), session.variant(), source)
         };
         if let Some(text) = generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty()))
         {
@@ -178,7 +178,7 @@ impl LabPage {
                 self.handle.write(|current| LessonProgress::resume(text, step, current)).map(|lesson| {
                     self.lesson_state = LessonState::Open(Rc::new(lesson));
                     self.hide_future();
-                    self.apply_spotlight();
+                    self.highlight_step_nodes();
                     self.adapt_speed();
                 })
             }
@@ -244,7 +244,7 @@ impl LabPage {
             if belongs_to_lab && self.user_lesson.is_none() && lesson.is_solved() {
                 progress::mark_completed(lab.id, &lesson.lesson().id);
             }
-            self.spotlight.clear();
+            self.highlighted_nodes.clear();
             self.handle.write(Session::play_initial_span);
         }
     }
@@ -271,26 +271,27 @@ impl LabPage {
             return self.replace_run(*recorded);
         }
         (self.lesson_state, self.user_lesson) = (LessonState::About, None);
-        self.spotlight.clear();
+        self.highlighted_nodes.clear();
         self.handle.write(Session::play_initial_span);
     }
 
-    /// Shows a lesson step's task and spotlight once the run has reached it.
+    /// Shows a lesson step's task and highlighted nodes once the run has reached it.
     pub(super) fn on_lesson_step_reached(&mut self) {
         if let Some(lesson) = self.lesson_state.lesson_mut().filter(|lesson| lesson.is_in_transition()) {
             lesson.finish_transition();
-            self.apply_spotlight();
+            self.highlight_step_nodes();
             self.adapt_speed();
         }
     }
 
     /// Outlines the step's nodes and selects the first without opening its popover.
-    pub(super) fn apply_spotlight(&mut self) {
+    pub(super) fn highlight_step_nodes(&mut self) {
         if !self.shows_popover {
             self.selection = Selection::Nothing;
         }
-        self.spotlight = self.lesson_state.lesson().map(LessonProgress::spotlight).unwrap_or_default();
-        if let Some(&node) = self.spotlight.first() {
+        self.highlighted_nodes =
+            self.lesson_state.lesson().map(LessonProgress::highlighted_nodes).unwrap_or_default();
+        if let Some(&node) = self.highlighted_nodes.first() {
             (self.selection, self.shows_popover) = (Selection::Node(node), false);
         }
     }

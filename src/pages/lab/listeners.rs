@@ -139,7 +139,7 @@ pub(crate) fn screen_class() -> ScreenClass {
 }
 
 /// Returns whether the space-time diagram should start collapsed to leave space for the main diagram.
-pub(crate) fn is_cramped() -> bool {
+pub(crate) fn should_collapse_spacetime() -> bool {
     media_matches(CRAMPED_QUERY)
 }
 

@@ -300,7 +300,7 @@ impl LabPage {
     /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
     fn apply_actions(&mut self, ctx: &Context<Self>, actions: &[Action]) -> bool {
         let lang = ctx.props().lang;
-        self.spotlight.clear();
+        self.highlighted_nodes.clear();
         let result = self.handle.write(|session| session.apply_actions(actions));
         match result {
             Ok(()) => {

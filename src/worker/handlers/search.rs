@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use faultscope_framework::analysis::challenge;
+use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
@@ -27,7 +27,7 @@ pub(super) fn open(options: &SearchOptions) -> Result<Value, String> {
     }
     let mut session = super::open(&options.run)?;
     if options.near_violation {
-        let start = challenge::run_before_violation(session.lab(), session.variant());
+        let start = counterexample_lessons::run_before_violation(session.lab(), session.variant());
         session = super::open(&start.ok_or("this variant has no stored counterexample")?.to_string())?;
     }
     bounds.properties =

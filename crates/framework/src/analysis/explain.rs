@@ -10,13 +10,13 @@
 //! worker.
 
 mod causal_history;
-mod change;
+mod counterfactual;
 mod describe;
 
 use std::sync::Arc;
 
-pub use change::CounterfactualEdit;
-use change::apply_changes;
+pub use counterfactual::CounterfactualEdit;
+use counterfactual::apply_changes;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_sim::{Action, Run, RunSpec, ScheduledAction};
@@ -108,8 +108,8 @@ pub struct CauseSearch {
     spec: RunSpec,
     /// The time up to which edited runs are replayed, in microseconds.
     until_us: u64,
-    /// The correct variants that may cure the violation, closest first.
-    cures: Vec<CorrectAlternative>,
+    /// The correct variants that may prevent the violation, closest first.
+    correct_alternatives: Vec<CorrectAlternative>,
     outcome_cache: Vec<(RunSpec, EditOutcome)>,
     /// The replays left in the current batch.
     replays_left: u32,
@@ -131,7 +131,7 @@ impl CauseSearch {
         Some(Self {
             id: property.id,
             verdict,
-            cures: find_cures(session, &spec, until_us),
+            correct_alternatives: find_correct_alternatives(session, &spec, until_us),
             spec,
             until_us,
             session: session.clone(),
@@ -201,7 +201,7 @@ impl CauseSearch {
     /// Finds a correct variant that satisfies the property in the same run, which points to the naive
     /// variant's missing rule.
     fn missing_rule(&mut self) -> Result<Option<Cause>, OutOfBudget> {
-        for CorrectAlternative { variant, .. } in self.cures.clone() {
+        for CorrectAlternative { variant, .. } in self.correct_alternatives.clone() {
             let change = CounterfactualEdit::SwitchVariant(variant);
             if self.test_changes(std::slice::from_ref(&change))? == EditOutcome::Prevented {
                 let (step, at_us) = self.violation_point();
@@ -435,7 +435,7 @@ fn count_informative(causes: &[Cause]) -> usize {
 
 /// Returns the correct variants that tolerate the faults of a naive variant's run: first those that have its missing
 /// rule, and then those with the most similar settings.
-fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<CorrectAlternative> {
+fn find_correct_alternatives(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<CorrectAlternative> {
     let is_correct = |variant: &dyn Variant| variant.info().correctness == Correctness::Correct;
     if is_correct(session.variant()) {
         return Vec::new();
@@ -448,7 +448,7 @@ fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<CorrectAl
     let value =
         |setting: &Setting| Some((setting.key.to_owned(), session.settings().get(setting.key)?.to_string()));
     let settings: Vec<(String, String)> = session.schema().iter().filter_map(value).collect();
-    let mut cures = Vec::new();
+    let mut correct_alternatives = Vec::new();
     for &candidate in session.lab().variants.iter().filter(|variant| is_correct(**variant)) {
         let variant = candidate.info().id;
         let switched = apply_changes(session.lab(), spec, &[CounterfactualEdit::SwitchVariant(variant)]);
@@ -460,14 +460,14 @@ fn find_cures(session: &Session, spec: &RunSpec, until_us: u64) -> Vec<CorrectAl
             let imitation =
                 RunSpec { variant: variant.to_owned(), settings: settings.clone(), ..spec.clone() };
             let has_rule = open(&imitation).as_ref().map(fingerprint) == own_fingerprint;
-            cures.push((
+            correct_alternatives.push((
                 schema_distance(session.schema(), switched.schema()),
                 CorrectAlternative { variant, has_rule },
             ));
         }
     }
-    sort_by_key(&mut cures, |(distance, cure)| (!cure.has_rule, *distance));
-    cures.into_iter().map(|(_, cure)| cure).collect()
+    sort_by_key(&mut correct_alternatives, |(distance, alternative)| (!alternative.has_rule, *distance));
+    correct_alternatives.into_iter().map(|(_, alternative)| alternative).collect()
 }
 
 impl Cause {

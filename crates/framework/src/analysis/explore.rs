@@ -4,7 +4,8 @@
 //! uses no threads or clocks and works alike in the CLI, tests and a web worker.
 
 use faultscope_sim::{
-    Asymmetry, Bounds, Evidence, Limit, Progress, PropertyKind, RunSpec, Search, SearchVerdict, Symmetry,
+    Bounds, Evidence, IncompleteReason, Progress, PropertyKind, RunSpec, Search, SearchVerdict, Symmetry,
+    SymmetryOffReason,
 };
 
 use crate::lab::i18n::{Lang, LocalizedText};
@@ -126,7 +127,7 @@ impl Explorer {
     }
 
     /// Returns the limits that prevented an exhaustive search.
-    pub fn limits(&self) -> &[Limit] {
+    pub fn limits(&self) -> &[IncompleteReason] {
         self.search.limits()
     }
 
@@ -169,7 +170,7 @@ impl Explorer {
         if self.is_exhausted() {
             return strings::SEARCH_EXHAUSTED.get(lang).to_owned();
         }
-        if self.limits().contains(&Limit::Found) {
+        if self.limits().contains(&IncompleteReason::Found) {
             return strings::SEARCH_ENDED_EARLY.get(lang).to_owned();
         }
         let mut reasons: Vec<&str> = self.limits().iter().map(|limit| limit_text(*limit).get(lang)).collect();
@@ -198,30 +199,30 @@ fn verdict_text(explored: &ExploredProperty) -> LocalizedText {
 }
 
 /// Returns the reason why symmetry reduction is off, and the property id for its placeholder.
-fn asymmetry_text(reason: Asymmetry) -> (LocalizedText, &'static str) {
+fn asymmetry_text(reason: SymmetryOffReason) -> (LocalizedText, &'static str) {
     let text = match reason {
-        Asymmetry::Undeclared => strings::SYMMETRY_UNDECLARED,
-        Asymmetry::Disabled => strings::SYMMETRY_DISABLED,
-        Asymmetry::FifoLinks => strings::SYMMETRY_FIFO,
-        Asymmetry::NodeOverrides => strings::SYMMETRY_FAULTS,
-        Asymmetry::PendingWorkload => strings::SYMMETRY_WORKLOAD,
-        Asymmetry::DifferentRoles => strings::SYMMETRY_ROLES,
-        Asymmetry::TooManyPermutations => strings::SYMMETRY_TOO_MANY_NODES,
-        Asymmetry::Property(_) => strings::SYMMETRY_MONITOR,
-        Asymmetry::Browser => strings::SYMMETRY_BROWSER,
+        SymmetryOffReason::Undeclared => strings::SYMMETRY_UNDECLARED,
+        SymmetryOffReason::Disabled => strings::SYMMETRY_DISABLED,
+        SymmetryOffReason::FifoLinks => strings::SYMMETRY_FIFO,
+        SymmetryOffReason::NodeOverrides => strings::SYMMETRY_FAULTS,
+        SymmetryOffReason::PendingWorkload => strings::SYMMETRY_WORKLOAD,
+        SymmetryOffReason::DifferentRoles => strings::SYMMETRY_ROLES,
+        SymmetryOffReason::TooManyPermutations => strings::SYMMETRY_TOO_MANY_NODES,
+        SymmetryOffReason::Property(_) => strings::SYMMETRY_MONITOR,
+        SymmetryOffReason::Browser => strings::SYMMETRY_BROWSER,
     };
-    (text, if let Asymmetry::Property(id) = reason { id } else { "" })
+    (text, if let SymmetryOffReason::Property(id) = reason { id } else { "" })
 }
 
 /// Describes a limit that prevented an exhaustive search.
-pub const fn limit_text(limit: Limit) -> LocalizedText {
+pub const fn limit_text(limit: IncompleteReason) -> LocalizedText {
     match limit {
-        Limit::Found => strings::LIMIT_FOUND,
-        Limit::Depth => strings::LIMIT_DEPTH,
-        Limit::Messages => strings::LIMIT_IN_FLIGHT,
-        Limit::States => strings::LIMIT_STATES,
-        Limit::Memory => strings::LIMIT_MEMORY,
-        Limit::Clock => strings::LIMIT_CLOCK,
-        Limit::Stopped => strings::LIMIT_STOPPED,
+        IncompleteReason::Found => strings::LIMIT_FOUND,
+        IncompleteReason::Depth => strings::LIMIT_DEPTH,
+        IncompleteReason::Messages => strings::LIMIT_IN_FLIGHT,
+        IncompleteReason::States => strings::LIMIT_STATES,
+        IncompleteReason::Memory => strings::LIMIT_MEMORY,
+        IncompleteReason::Clock => strings::LIMIT_CLOCK,
+        IncompleteReason::Stopped => strings::LIMIT_STOPPED,
     }
 }

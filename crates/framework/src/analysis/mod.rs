@@ -1,8 +1,8 @@
 //! Analysis of runs: verdicts, randomised checks, search, shrinking, explanations and experiments.
 
 pub mod assumptions;
-pub mod challenge;
 pub mod check;
+pub mod counterexample_lessons;
 
 pub mod ablation;
 pub mod experiment;

@@ -143,7 +143,7 @@ pub static LAB: Lab = Lab {
             model: BallModel { retries: false },
         },
     ],
-    miniature: "ball:again;r1;s1",
+    preview_spec: "ball:again;r1;s1",
     opening: "ball:again;r1;s1;players=3",
     ..strings::LAB
 };

@@ -120,7 +120,7 @@ pub enum LegendSymbol {
     /// Pulses on a track.
     Pulse,
     /// The arcs of a hash ring.
-    Dial,
+    HashRing,
     /// An outline around a group of nodes.
     Zone,
 }

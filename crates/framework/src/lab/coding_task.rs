@@ -15,7 +15,7 @@ use crate::strings;
 pub struct CodingTask {
     /// The lab that the task belongs to.
     pub lab: &'static Lab,
-    /// What the program must do. Code is set off by backticks.
+    /// The task description. Code is set off by backticks.
     pub statement: LocalizedText,
     /// The requests and their replies, one pair per line.
     pub messages: &'static str,

@@ -1,7 +1,7 @@
 //! The toolkit from which a lab composes its diagram.
 //!
 //! A lab divides [`Diagram::area`] into rectangles, by hand or with one of the four [`layout`]s. It draws each
-//! node with [`Diagram::node`] and the node's data with [`Widgets`]. A widget never leaves its rectangle: it
+//! node with [`Diagram::node`] and the node's data with [`WidgetPainter`]. A widget never leaves its rectangle: it
 //! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
 //! renderer then moves dragged nodes and adds partitions and messages.
 //!
@@ -24,7 +24,7 @@ use faultscope_sim::{Evidence, MonitorStatus, Node, Property, World};
 
 pub use self::chart::{Chart, Series};
 pub use self::chip::{Chip, ChipState, StripWindow};
-pub use self::gauge::{DialArc, Vote, VoteState};
+pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
 pub use self::text::{elide, font};
@@ -191,20 +191,20 @@ impl<'a> Diagram<'a> {
 
     /// Returns the widgets for the data of `owner`, or for shared data if it is `None`. Clicking a node's data
     /// selects the node, and dragging the node moves its data.
-    pub fn widgets(&mut self, owner: impl Into<Option<NodeId>>) -> Widgets<'_> {
-        Widgets::new(&mut self.scene, &mut self.occupied, owner.into())
+    pub fn widgets(&mut self, owner: impl Into<Option<NodeId>>) -> WidgetPainter<'_> {
+        WidgetPainter::new(&mut self.scene, &mut self.occupied, owner.into())
     }
 }
 
 /// Draws widgets, each within a given rectangle. Later widgets are painted over earlier ones.
-pub struct Widgets<'a> {
+pub struct WidgetPainter<'a> {
     scene: &'a mut Scene,
     occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
     owner: Option<NodeId>,
     layer: Layer,
 }
 
-impl<'a> Widgets<'a> {
+impl<'a> WidgetPainter<'a> {
     pub(crate) fn new(
         scene: &'a mut Scene,
         occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
@@ -219,7 +219,7 @@ impl<'a> Widgets<'a> {
         Self { layer: Layer::Links, ..self }
     }
 
-    /// Returns a pen for shapes that no widget provides. Use [`Widgets::text`] for text.
+    /// Returns a pen for shapes that no widget provides. Use [`WidgetPainter::text`] for text.
     pub fn pen(&mut self) -> Pen<'_> {
         self.scene.pen(self.layer, self.owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code())))
     }

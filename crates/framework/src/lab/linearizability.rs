@@ -165,7 +165,7 @@ impl<P: Protocol> Linearizable<P> {
     }
 }
 
-/// What a [`HistorySource`] reports for a command or a reply: the operation, its outcome, or both.
+/// The report of a [`HistorySource`] for a command or a reply: the operation, its outcome, or both.
 pub type HistoryEvent = (Option<KeyedOperation>, Option<CallOutcome>);
 
 /// Returns what the step just taken adds to the history that `property` checks.

@@ -44,7 +44,7 @@ use crate::strings;
 
 /// A group of related labs. Families are declared in home page order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Family {
+pub enum LabCategory {
     /// Consensus.
     Agree,
     /// Coordination and mutual exclusion.
@@ -63,7 +63,7 @@ pub enum Family {
     Recover,
 }
 
-impl Family {
+impl LabCategory {
     /// Returns the family's title and the question that its labs address.
     pub const fn title_and_question(self) -> (LocalizedText, LocalizedText) {
         match self {
@@ -84,7 +84,7 @@ pub struct Lab {
     /// The id used in links, such as `raft`.
     pub id: &'static str,
     /// The family under which the lab is listed.
-    pub family: Family,
+    pub family: LabCategory,
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence summary.
@@ -131,7 +131,7 @@ pub struct Lab {
     /// [`crate::analysis::ablation`].
     pub rule_counterexamples: &'static str,
     /// The run spec of the home page preview, such as `raft:basic;r1;s4`.
-    pub miniature: &'static str,
+    pub preview_spec: &'static str,
     /// The run spec, without actions, of the small scenario that the home page opens. Its settings are explicit,
     /// so that it can change without affecting defaults or old links.
     pub opening: &'static str,

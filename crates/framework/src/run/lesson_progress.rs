@@ -282,8 +282,8 @@ impl LessonProgress {
     }
 
     /// Returns the nodes that the current step highlights.
-    pub fn spotlight(&self) -> Vec<NodeId> {
-        self.player.spotlight()
+    pub fn highlighted_nodes(&self) -> Vec<NodeId> {
+        self.player.highlighted_nodes()
     }
 
     /// Returns the current step's goal and its latest status.

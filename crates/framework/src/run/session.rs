@@ -693,20 +693,20 @@ impl Session {
             .range(0..self.step() as usize)
             .iter()
             .rposition(|entry| entry.node() == Some(id));
-        let changed_at = index.map_or(0, |index| index as u64 + 1);
-        let before = self.run().state_after(changed_at.saturating_sub(1));
+        let changed_at_step = index.map_or(0, |index| index as u64 + 1);
+        let before = self.run().state_after(changed_at_step.saturating_sub(1));
         let previous_state = before.world.node(id).map(|node| self.variant.state(node)).unwrap_or_default();
         let fields = current_state
             .into_iter()
             .map(|(key, value)| {
                 let previous = previous_state
                     .get(&key)
-                    .filter(|&previous| changed_at > 0 && *previous != value)
+                    .filter(|&previous| changed_at_step > 0 && *previous != value)
                     .cloned();
                 StateField { label: self.lab.field_label(&key).to_owned(), key, value, previous }
             })
             .collect();
-        Some(NodeInspection { node: id, changed_at, fields })
+        Some(NodeInspection { node: id, changed_at_step, fields })
     }
 }
 
@@ -731,7 +731,7 @@ pub struct NodeInspection {
     /// The inspected node.
     pub node: NodeId,
     /// The node's latest step, or 0 before its first.
-    pub changed_at: u64,
+    pub changed_at_step: u64,
     /// The state fields, in the order that the lab defines.
     pub fields: Vec<StateField>,
 }

@@ -14,12 +14,12 @@ const MAX_POSSIBLE_VALUES: usize = 32;
 
 /// The question that a search answers.
 #[derive(Clone, Copy)]
-enum Probe {
+enum SearchQuery {
     /// Is the prefix with this many completions linearizable?
     Prefix(usize),
-    /// Could the operation have read this state?
+    /// Tests whether the operation could have read this state.
     Read(State),
-    /// Which strings does one order of the other operations produce?
+    /// Finds the strings that one order of the other operations produces.
     Example,
 }
 
@@ -33,11 +33,11 @@ pub(super) struct Explainer<'a> {
     refuted: usize,
     /// Whether the last operation of the refuted prefix is known to observe an impossible value.
     is_stale: bool,
-    /// How far beyond `ordered` to probe next. A search usually fails close to the cause.
+    /// The distance of the next probe beyond `ordered`. A search usually fails close to the cause.
     stride: usize,
     /// The remaining probes for possible values, once the operation is known.
-    candidates: Option<Vec<Probe>>,
-    current: Option<(Probe, Search)>,
+    candidates: Option<Vec<SearchQuery>>,
+    current: Option<(SearchQuery, Search)>,
     possible_values: Vec<Value>,
     work: u64,
     budget: u64,
@@ -76,14 +76,14 @@ impl<'a> Explainer<'a> {
         };
         match (search.run(&self.register, &mut self.work, MAX_MEMO_WORDS), probe) {
             (Status::Running, _) => self.current = Some((probe, search)),
-            (Status::Ordered, Probe::Prefix(length)) => {
+            (Status::Ordered, SearchQuery::Prefix(length)) => {
                 (self.ordered, self.stride) = (length, self.stride * 2);
             }
-            (Status::Refuted, Probe::Prefix(length)) => self.record_refutation(length, &search),
-            (Status::Ordered, Probe::Read(state)) => {
+            (Status::Refuted, SearchQuery::Prefix(length)) => self.record_refutation(length, &search),
+            (Status::Ordered, SearchQuery::Read(state)) => {
                 self.possible_values.push(self.register.values[state as usize].clone());
             }
-            (Status::Ordered, Probe::Example) => self.record_strings(&search),
+            (Status::Ordered, SearchQuery::Example) => self.record_strings(&search),
             (Status::Refuted, _) => {}
         }
         None
@@ -102,20 +102,22 @@ impl<'a> Explainer<'a> {
         self.register.ops.iter().find(|op| op.completed == end).copied()
     }
 
-    fn next_probe(&mut self) -> Option<(Probe, Search)> {
+    fn next_probe(&mut self) -> Option<(SearchQuery, Search)> {
         let gap = self.refuted - self.ordered;
         if gap > 1 {
             let length =
                 if self.is_stale { self.refuted - 1 } else { self.ordered + self.stride.min(gap / 2) };
             let ops = self.register.prefix(self.completions[length - 1]);
-            return Some((Probe::Prefix(length), Search::new(&self.register, ops)));
+            return Some((SearchQuery::Prefix(length), Search::new(&self.register, ops)));
         }
         let last = self.last_op()?;
         let mut ops = self.register.prefix(last.completed);
         let probe = self.candidates.get_or_insert_with(|| candidates(&self.register, &ops, &last)).pop()?;
         let position = ops.iter().position(|op| op.index == last.index)?;
         match probe {
-            Probe::Read(state) => ops[position] = Op { kind: Kind::Read, from: state, to: state, ..last },
+            SearchQuery::Read(state) => {
+                ops[position] = Op { kind: Kind::Read, from: state, to: state, ..last }
+            }
             _ => drop(ops.remove(position)),
         }
         Some((probe, Search::new(&self.register, ops)))
@@ -156,10 +158,10 @@ impl<'a> Explainer<'a> {
 }
 
 /// Lists the probes for the values that `last` could have seen, the most recent last.
-fn candidates(register: &Register<'_>, ops: &[Op], last: &Op) -> Vec<Probe> {
+fn candidates(register: &Register<'_>, ops: &[Op], last: &Op) -> Vec<SearchQuery> {
     // Concurrent appends allow factorially many strings.
     if register.has_appends() {
-        return vec![Probe::Example];
+        return vec![SearchQuery::Example];
     }
     let ops = ops.iter().filter(|op| op.kind != Kind::Mismatch);
     let earlier = ops.clone().filter(|op| op.completed < last.invoked);
@@ -168,7 +170,7 @@ fn candidates(register: &Register<'_>, ops: &[Op], last: &Op) -> Vec<Probe> {
     let mut is_listed = vec![false; register.state_count()];
     let states = recent.chain(since.is_none().then_some(register.initial));
     let states = states.filter(|&state| !std::mem::replace(&mut is_listed[state as usize], true));
-    let mut probes: Vec<Probe> = states.map(Probe::Read).collect();
+    let mut probes: Vec<SearchQuery> = states.map(SearchQuery::Read).collect();
     probes.reverse();
     probes
 }

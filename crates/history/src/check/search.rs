@@ -13,7 +13,7 @@
 //! - Of equal operations, the one that completes first is used first. Equal indeterminate operations form a
 //!   *class*, of which only the number used matters, and only if the search ran out of them.
 //!
-//! A wrong choice may surface many completions later. A search that stalls therefore retreats and continues
+//! A wrong choice may surface many completions later. A search that stalls therefore backjumps and continues
 //! with another order of moves, keeping its memo table.
 
 use super::TURN;
@@ -42,15 +42,15 @@ enum Move {
 }
 
 /// Equal indeterminate operations.
-struct Class {
+struct IndeterminateOpGroup {
     /// The earliest of them.
     op: Op,
     invocations: Vec<u32>,
 }
 
-/// How a history uses one state.
+/// A summary of a history's uses of one state.
 #[derive(Clone, Copy, Default)]
-struct Usage {
+struct StateUsage {
     /// The last completion of an observer of this state or, with appends, of an extension of it.
     observed_until: u32,
     /// The last completion of a cas from this state, or of any mismatch.
@@ -63,7 +63,7 @@ struct Usage {
 
 /// Scratch data about one state. Each field is valid if it holds the number of the current expansion.
 #[derive(Clone, Copy, Default)]
-struct Marks {
+struct StateScratch {
     /// A pending operation observes the state, possibly after some indeterminate cas operations.
     wanted: u64,
     /// For a write and a cas that produce the state, also the pending one that completes first.
@@ -82,7 +82,7 @@ struct Frame {
     is_unobserved: bool,
     /// The move that led here.
     reached_by: Move,
-    /// Where this frame's untried moves start in `Search::moves`.
+    /// The index of this frame's first untried move in `Search::moves`.
     moves_start: usize,
     /// The length of `Search::trail`.
     trail_len: usize,
@@ -98,11 +98,11 @@ pub(super) struct Search {
     completions: Vec<(u32, u32)>,
     /// Each operation's slot, which no concurrent operation shares, and the slot's previous occupant.
     slots: Vec<(u32, u32)>,
-    classes: Vec<Class>,
-    usage: Vec<Usage>,
-    /// The number of operations that have entered `occupants`.
+    classes: Vec<IndeterminateOpGroup>,
+    usage: Vec<StateUsage>,
+    /// The number of operations that have entered `op_by_slot`.
     invoked: u32,
-    occupants: Vec<u32>,
+    op_by_slot: Vec<u32>,
     /// The number of operations used of each class, and those classes in order of use.
     used: Vec<u32>,
     trail: Vec<u32>,
@@ -113,7 +113,7 @@ pub(super) struct Search {
     /// Each frame's untried moves with their priorities, the best last.
     moves: Vec<(u64, Move)>,
     memo: Memo,
-    marks: Vec<Marks>,
+    marks: Vec<StateScratch>,
     expansions: u64,
     /// The last expansion in which a pending mismatch wanted any other state.
     all_wanted: u64,
@@ -121,8 +121,8 @@ pub(super) struct Search {
     pending: Vec<u32>,
     /// The number of expansions when the search last advanced or retreated.
     stalled_since: u64,
-    /// The number of retreats since the search last advanced.
-    retreats: u32,
+    /// The number of backjumps since the search last advanced.
+    backjumps: u32,
     /// Selects the order of moves.
     strategy: u32,
     work: u64,
@@ -159,7 +159,7 @@ impl Search {
         let mut search = Self {
             stale_completion: first_stale_completion(register, &all, &ops, &completions),
             work: (all.len() * 16 + usage.len()) as u64,
-            marks: vec![Marks::default(); usage.len()],
+            marks: vec![StateScratch::default(); usage.len()],
             used: vec![0; classes.len()],
             ops,
             completions,
@@ -167,7 +167,7 @@ impl Search {
             classes,
             usage,
             invoked: 0,
-            occupants: last_occupants,
+            op_by_slot: last_occupants,
             trail: Vec::new(),
             frames: Vec::new(),
             keys: vec![0; key_words],
@@ -178,7 +178,7 @@ impl Search {
             all_wanted: 0,
             pending: Vec::new(),
             stalled_since: 0,
-            retreats: 0,
+            backjumps: 0,
             strategy: 0,
             status: Status::Running,
             reached: 0,
@@ -206,7 +206,7 @@ impl Search {
         self.memo.limit(max_memo_words);
         let limit = self.work + TURN;
         while self.status == Status::Running && self.work < limit {
-            self.retreat_if_stalled(register);
+            self.backjump_if_stalled(register);
             let Some(&frame) = self.frames.last() else {
                 self.status = Status::Refuted;
                 break;
@@ -246,7 +246,7 @@ impl Search {
         while self.invoked > self.completions[frame.position as usize].1 {
             self.invoked -= 1;
             let (slot, previous) = self.slots[self.invoked as usize];
-            self.occupants[slot as usize] = previous;
+            self.op_by_slot[slot as usize] = previous;
         }
         for class in self.trail.drain(frame.trail_len..) {
             self.used[class as usize] -= 1;
@@ -273,7 +273,7 @@ impl Search {
         for (number, &word) in self.keys[self.keys.len() - self.key_words + 1..].iter().enumerate() {
             let mut word = word;
             while word != 0 {
-                self.pending.push(self.occupants[number * 64 + word.trailing_zeros() as usize]);
+                self.pending.push(self.op_by_slot[number * 64 + word.trailing_zeros() as usize]);
                 word &= word - 1;
             }
         }
@@ -352,7 +352,7 @@ impl Search {
             };
             while self.invoked < invoked {
                 let (index, op) = (self.invoked, self.ops[self.invoked as usize]);
-                self.occupants[self.slots[index as usize].0 as usize] = index;
+                self.op_by_slot[self.slots[index as usize].0 as usize] = index;
                 self.invoked += 1;
                 if op.reads(frame.state) {
                     frame.is_unobserved = false;
@@ -370,7 +370,7 @@ impl Search {
             frame.is_unobserved = false;
         }
         if frame.position > self.reached {
-            (self.reached, self.retreats, self.stalled_since) = (frame.position, 0, self.expansions);
+            (self.reached, self.backjumps, self.stalled_since) = (frame.position, 0, self.expansions);
         }
         self.list_pending();
         // Raise the bound as far as it makes no difference, so that equivalent configurations match.
@@ -417,13 +417,13 @@ impl Search {
 
     /// Abandons the last part of the path if the search has not advanced for a while. The distance follows the
     /// ruler sequence (as in Luby et al. 1993), and the patience grows, so that the search remains complete.
-    fn retreat_if_stalled(&mut self, register: &Register<'_>) {
-        let distance = (self.occupants.len() as u64) << (self.retreats + 1).trailing_zeros();
-        let patience = (64 + 4 * distance) * u64::from(1 + self.retreats / 8);
+    fn backjump_if_stalled(&mut self, register: &Register<'_>) {
+        let distance = (self.op_by_slot.len() as u64) << (self.backjumps + 1).trailing_zeros();
+        let patience = (64 + 4 * distance) * u64::from(1 + self.backjumps / 8);
         if self.expansions - self.stalled_since < patience {
             return;
         }
-        (self.retreats, self.stalled_since) = (self.retreats + 1, self.expansions);
+        (self.backjumps, self.stalled_since) = (self.backjumps + 1, self.expansions);
         self.strategy = self.strategy.wrapping_add(1);
         let target = u64::from(self.reached).saturating_sub(distance / 2);
         let depth = self.frames.partition_point(|frame| u64::from(frame.position) < target);
@@ -477,7 +477,9 @@ impl Search {
         }
         let mut has_changed = true;
         while std::mem::take(&mut has_changed) {
-            for Class { op, .. } in self.classes.iter().take_while(|class| class.op.invoked < now) {
+            for IndeterminateOpGroup { op, .. } in
+                self.classes.iter().take_while(|class| class.op.invoked < now)
+            {
                 self.work += 1;
                 if op.kind == Kind::Cas && self.marks[op.to as usize].wanted == stamp {
                     has_changed |=
@@ -542,7 +544,7 @@ impl Search {
         let mut exhausted = 0;
         for number in 0..self.classes.partition_point(|class| class.op.invoked < due.completed) {
             self.work += 1;
-            let Class { op, invocations } = &self.classes[number];
+            let IndeterminateOpGroup { op, invocations } = &self.classes[number];
             if !self.is_useful(register, frame, op, due)
                 || self.earliest_equal(op).is_some()
                 || (op.kind == Kind::Cas && self.closes_cycle(frame, op.to))
@@ -605,11 +607,11 @@ impl Search {
     }
 }
 
-fn usage(register: &Register<'_>, ops: &[Op]) -> Vec<Usage> {
+fn usage(register: &Register<'_>, ops: &[Op]) -> Vec<StateUsage> {
     let mismatches = ops.iter().filter(|op| op.kind == Kind::Mismatch && op.completed != NEVER);
     let until = mismatches.map(|op| op.completed).max().unwrap_or(0);
     let mut usage = vec![
-        Usage { observed_until: until, swapped_until: until, ..Usage::default() };
+        StateUsage { observed_until: until, swapped_until: until, ..StateUsage::default() };
         register.state_count()
     ];
     usage[register.initial as usize].producers = 1;
@@ -638,9 +640,9 @@ fn usage(register: &Register<'_>, ops: &[Op]) -> Vec<Usage> {
 }
 
 /// Groups the indeterminate operations that something could observe, in order of their first invocation.
-fn classes(indeterminate: Vec<Op>, usage: &[Usage]) -> Vec<Class> {
+fn classes(indeterminate: Vec<Op>, usage: &[StateUsage]) -> Vec<IndeterminateOpGroup> {
     let mut numbers = std::collections::BTreeMap::new();
-    let mut classes: Vec<Class> = Vec::new();
+    let mut classes: Vec<IndeterminateOpGroup> = Vec::new();
     for op in indeterminate {
         if op.is_read_only() || (op.kind != Kind::Append && usage[op.to as usize].observed_until < op.invoked)
         {
@@ -648,7 +650,7 @@ fn classes(indeterminate: Vec<Op>, usage: &[Usage]) -> Vec<Class> {
         }
         let number = *numbers.entry((op.kind, op.from, op.to)).or_insert(classes.len());
         if number == classes.len() {
-            classes.push(Class { op, invocations: Vec::new() });
+            classes.push(IndeterminateOpGroup { op, invocations: Vec::new() });
         }
         classes[number].invocations.push(op.invoked);
     }

@@ -11,7 +11,7 @@ use crate::{Outcome, Value};
 /// Reads one object. Returns a Jepsen client's operation, or adds a command to `commands`.
 pub(super) fn read_entry(
     cursor: &mut Cursor<'_>,
-    commands: &mut Commands,
+    commands: &mut CommandParser,
 ) -> Result<Option<Entry>, ReadError> {
     let (source, line) = (cursor.rest, cursor.line);
     let mut stream = Deserializer::from_str(source).into_iter::<Json>();
@@ -38,9 +38,9 @@ fn to_value(json: &Json) -> Value {
     }
 }
 
-/// Commands, each of which has one line for both its invocation and its completion.
+/// CommandParser, each of which has one line for both its invocation and its completion.
 #[derive(Default)]
-pub(super) struct Commands {
+pub(super) struct CommandParser {
     /// Whether the first object was a command.
     has_commands: Option<bool>,
     /// The entries by time, then by the line of the invocation that they are or precede, then by their own.
@@ -51,7 +51,7 @@ pub(super) struct Commands {
     first_unrelated: Option<Entry>,
 }
 
-impl Commands {
+impl CommandParser {
     fn add(&mut self, object: &Json, line: u64) -> Result<(), ReadErrorKind> {
         let text = |name| object[name].as_str().ok_or(ReadErrorKind::Field(name));
         let value = |name| object.get(name).map(to_value).ok_or(ReadErrorKind::Field(name));

@@ -10,14 +10,14 @@ const LEVELS: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// The state of reading a text line by line.
-pub(super) struct Lines {
+pub(super) struct LogParser {
     /// Whether the text is a log, rather than bare operations.
     is_log: bool,
     /// Whether the last record may continue on further lines, as a stack trace or an error message does.
     may_continue: bool,
 }
 
-impl Lines {
+impl LogParser {
     pub(super) fn new(text: &str) -> Self {
         let first_line = text.trim_start().lines().next().unwrap_or_default();
         let is_log = !is_operation(first_line) && text.contains("jepsen.");

@@ -9,7 +9,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
     Chart, Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState,
-    Widgets, font,
+    WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{
@@ -207,12 +207,12 @@ fn draw_proxy(node: Node<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: 
 
 /// Returns the number of columns in which the table of servers fits, if it does.
 fn table_columns(balancer: &Balancer, rect: Rect) -> Option<usize> {
-    let most = if rect.width >= 230.0 { 2 } else { 1 };
-    (1..=most).find(|&columns| rect.height >= 13.0 * balancer.backends.len().div_ceil(columns) as f64)
+    let max_columns = if rect.width >= 230.0 { 2 } else { 1 };
+    (1..=max_columns).find(|&columns| rect.height >= 13.0 * balancer.backends.len().div_ceil(columns) as f64)
 }
 
 /// Draws the circuit breaker's state above a bar of its failure ratio, which is marked at the threshold.
-fn draw_breaker(breaker: Breaker, widgets: &mut Widgets<'_>, mut rect: Rect, lang: Lang) {
+fn draw_breaker(breaker: Breaker, widgets: &mut WidgetPainter<'_>, mut rect: Rect, lang: Lang) {
     let (failures, samples) = (breaker.failures(), breaker.samples);
     let (state, tint, color) = match breaker.is_open {
         true => (strings::BREAKER_OPEN, Tint::Danger, ColorToken::Danger),
@@ -233,7 +233,7 @@ fn draw_table(
     balancer: &Balancer,
     rows: Range<usize>,
     params: &Params,
-    widgets: &mut Widgets<'_>,
+    widgets: &mut WidgetPainter<'_>,
     mut rect: Rect,
     lang: Lang,
 ) {
@@ -283,7 +283,7 @@ fn draw_table(
 }
 
 /// Draws the failures that count towards taking a server out of rotation, or the reason why it is out.
-fn draw_health(backend: &Backend, params: &Params, widgets: &mut Widgets<'_>, rect: Rect, lang: Lang) {
+fn draw_health(backend: &Backend, params: &Params, widgets: &mut WidgetPainter<'_>, rect: Rect, lang: Lang) {
     let (failures, limit) = match (state::exclusion(backend, params), params.checks) {
         (Some(reason), _) => {
             widgets.text(rect, reason.get(lang), font::CAPTION.bold(), ColorToken::Danger);
@@ -449,7 +449,12 @@ fn draw_server(
 }
 
 /// Draws a caption at the bottom of `rect` if there is room, and returns the rest.
-fn draw_caption(widgets: &mut Widgets<'_>, mut rect: Rect, choices: &[&str], color: ColorToken) -> Rect {
+fn draw_caption(
+    widgets: &mut WidgetPainter<'_>,
+    mut rect: Rect,
+    choices: &[&str],
+    color: ColorToken,
+) -> Rect {
     if rect.height >= 26.0 {
         widgets.first_fitting(rect.take_bottom(14.0), choices, font::CAPTION.end(), color);
     }

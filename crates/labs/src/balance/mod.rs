@@ -37,7 +37,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
+    preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",
     opening: "balance:round-robin;r1;s1;workers=2;service_us=60000;think_us=5000-15000",
     ..strings::LAB

@@ -17,11 +17,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     // Network faults cannot hide a dead server from direct checks, but they can make the registry
     // unreachable.
     let has_registry = settings.choice(setting::CHECKS) == setting::Checks::Registry;
-    let scope = if has_registry { FaultScope::All } else { FaultScope::Balancers };
+    let scope = if has_registry { DisturbingFaults::All } else { DisturbingFaults::Balancers };
     let detected = QuietPeriod { required_us: detection_deadline_us(settings), last_fault_us: None, scope };
     let settled =
-        QuietPeriod { required_us: settle_us(settings), last_fault_us: None, scope: FaultScope::All };
-    let registered = QuietPeriod { scope: FaultScope::AllButRegistry, ..settled.clone() };
+        QuietPeriod { required_us: settle_us(settings), last_fault_us: None, scope: DisturbingFaults::All };
+    let registered = QuietPeriod { scope: DisturbingFaults::AllButRegistry, ..settled.clone() };
     vec![
         Property::new(
             "down-gets-none",
@@ -92,12 +92,12 @@ struct QuietPeriod {
     required_us: u64,
     /// The time of the last relevant fault action, if any.
     last_fault_us: Option<u64>,
-    scope: FaultScope,
+    scope: DisturbingFaults,
 }
 
 /// The fault actions that restart a quiet period.
 #[derive(Clone, Copy, PartialEq, Hash)]
-enum FaultScope {
+enum DisturbingFaults {
     All,
     /// Only actions on a balancer.
     Balancers,
@@ -117,11 +117,11 @@ impl QuietPeriod {
         };
         let is_crash = matches!(step.action, Some(Action::Crash { .. } | Action::Restart(_)));
         let is_in_scope = || match (self.scope, step.node.and_then(|id| world.node(id))) {
-            (FaultScope::Balancers, Some(node)) => node.role() == BALANCER,
-            (FaultScope::Balancers, None) => {
+            (DisturbingFaults::Balancers, Some(node)) => node.role() == BALANCER,
+            (DisturbingFaults::Balancers, None) => {
                 matches!(step.action, Some(Action::Zone { .. } | Action::Restore))
             }
-            (FaultScope::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
+            (DisturbingFaults::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
             _ => true,
         };
         // A server that is told to hang or fail is as faulty as one that crashes.
@@ -138,7 +138,7 @@ impl QuietPeriod {
         let Some(fault_us) = self.last_fault_us else { return true };
         let since_us = world.now_us().saturating_sub(self.required_us);
         fault_us < since_us
-            && (self.scope == FaultScope::Balancers
+            && (self.scope == DisturbingFaults::Balancers
                 || world.messages_in_flight().all(|flight| flight.sent_us > since_us))
     }
 }
@@ -270,7 +270,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
     let is_server = |id: NodeId| world.node(id).is_some_and(|node| node.role() == SERVER);
     let is_tolerated = |fault: &ActiveFault| match *fault {
         ActiveFault::Down(id) | ActiveFault::Processor(id) | ActiveFault::Clock(id) => is_server(id),
-        _ => quiet.scope == FaultScope::Balancers,
+        _ => quiet.scope == DisturbingFaults::Balancers,
     };
     if server.status != Is::Down
         || dead_us <= quiet.required_us

@@ -51,7 +51,7 @@ fn balancer_state(balancer: &Balancer) -> Value {
         "out": unavailable.map(|backend| backend.id).collect::<Vec<_>>(),
         "open": by_server(|_, backend| u64::from(backend.open)),
         "share": by_server(share_percent),
-        "warmth": by_server(|_, backend| u64::from(backend.warmth)),
+        "warmth": by_server(|_, backend| u64::from(backend.slow_start_tenths)),
         "retries": balancer.calls.values().filter(|call| call.servers.len() > 1).count() as u64,
         "last": balancer.backends.get(usize::from(balancer.last_picked)).map(|backend| backend.id),
         "row": balancer.consecutive_picks,

@@ -2,9 +2,6 @@
 //!
 //! This module never reads a clock; the caller measures elapsed time.
 
-pub use faultscope_framework::examples::benchmark::{
-    LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, datagrams, gossip, large_cluster,
-};
 use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::schema::Settings;

@@ -18,8 +18,8 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
 use faultscope_protocol::commit::{
-    ACCEPTOR, BeginsAt, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params, TransactionId,
-    TransferPart, Variant,
+    ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
+    TransactionId, TransferPart, Variant,
 };
 use faultscope_sim::{
     Action, ActionTime, DiskConfig, Latency, LatencyDistribution, NetworkConfig, NodeSpec, ParseCommandError,
@@ -301,8 +301,8 @@ fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimCon
         variant,
         faults: f,
         begins_at: match accounting {
-            CostModel::Textbook => BeginsAt::Coordinator,
-            CostModel::Separate | CostModel::CoLocated => BeginsAt::Participant,
+            CostModel::Textbook => BeginRecipient::Coordinator,
+            CostModel::Separate | CostModel::CoLocated => BeginRecipient::Participant,
         },
         initial_balance: i64::from(PARTICIPANTS_MAX),
         vote_timeout_us: TIMEOUT_US,

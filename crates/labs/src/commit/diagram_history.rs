@@ -16,7 +16,7 @@ const MAX_TRANSFERS: usize = 12;
 /// The size above which finished transactions are removed from [`TransferHistory::committed`].
 const MAX_COMMITTED: usize = 32;
 
-/// What has happened to one transfer.
+/// The recorded progress of one transfer.
 #[derive(Clone, Debug)]
 pub(super) struct Transfer {
     pub(super) id: TransactionId,

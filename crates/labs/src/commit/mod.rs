@@ -34,7 +34,7 @@ pub static LAB: Lab = Lab {
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[costs::TOOL] },
     experiments: &[&experiments::COMMIT_COSTS],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\
+    preview_spec: "commit:2pc;r1;s2;participants=3;clients=1;transfers=0;accounts=1;@10000do.c1.transfer.20.n2.n3.n4;\
                 @160000do.c1.transfer.20.n3.n2.n4;@225000crash.n1;@600000restart.n1;t20",
     opening: "commit:2pc;r1;s5;participants=3;clients=1;transfers=1;accounts=1",
     ..strings::LAB

@@ -67,7 +67,11 @@ pub(super) fn entries(node: Node<'_>) -> Vec<LogEntry> {
     }
 }
 
-fn entries_from_log<R: ViewRecord>(node: Node<'_>, log: &Log<R>, durable: Option<&Log<R>>) -> Vec<LogEntry> {
+fn entries_from_log<R: DisplayableRecord>(
+    node: Node<'_>,
+    log: &Log<R>,
+    durable: Option<&Log<R>>,
+) -> Vec<LogEntry> {
     let has_pending_force = node.pending_writes().any(|write| write.force);
     let entry = |(lsn, record): (u64, &R)| {
         let is_durable = durable.is_some_and(|log| log.get(lsn).is_some());
@@ -84,7 +88,7 @@ fn entries_from_log<R: ViewRecord>(node: Node<'_>, log: &Log<R>, durable: Option
     log.iter().map(entry).collect()
 }
 
-trait ViewRecord: Record {
+trait DisplayableRecord: Record {
     fn kind(&self) -> EntryKind;
 
     /// Returns whether the record becomes visible only together with earlier records.
@@ -93,7 +97,7 @@ trait ViewRecord: Record {
     }
 }
 
-impl ViewRecord for CoordinatorRecord {
+impl DisplayableRecord for CoordinatorRecord {
     fn kind(&self) -> EntryKind {
         match self {
             Self::Commit { .. } => EntryKind::Commit,
@@ -111,7 +115,7 @@ impl ViewRecord for CoordinatorRecord {
     }
 }
 
-impl ViewRecord for ParticipantRecord {
+impl DisplayableRecord for ParticipantRecord {
     fn kind(&self) -> EntryKind {
         match self {
             Self::Prepared { .. } => EntryKind::Prepared,

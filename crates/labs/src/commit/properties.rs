@@ -43,7 +43,7 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
         Property::new(
             "ac4",
             PropertyKind::Always,
-            TypedMonitor::serializable(FaultFreeCommit::default(), commits_without_faults),
+            TypedMonitor::serializable(FaultFreeCommitMonitor::default(), commits_without_faults),
         ),
         Property::new(
             "money-conserved",
@@ -53,7 +53,8 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
         Property::eventually_on_request("ac5", TypedMonitor::boxed(termination, everyone_decides)),
     ];
     if is_nonblocking {
-        let state = NonBlocking { bound_us: termination_bound_us(settings), ..NonBlocking::default() };
+        let state =
+            NonBlockingMonitor { bound_us: termination_bound_us(settings), ..NonBlockingMonitor::default() };
         with_ledger.insert(
             5,
             Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
@@ -187,14 +188,18 @@ fn decision_label(decision: Decision) -> String {
 ///
 /// Timeouts are not faults, so a vote timeout shorter than a round trip violates AC4.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
-struct FaultFreeCommit {
+struct FaultFreeCommitMonitor {
     tracker: TransactionTracker,
     #[serde(rename = "touched")]
     exempt: VecSet<TransactionId>,
     last_fault_us: Option<u64>,
 }
 
-fn commits_without_faults(state: &mut FaultFreeCommit, world: World<'_>, step: Step<'_>) -> Observation {
+fn commits_without_faults(
+    state: &mut FaultFreeCommitMonitor,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
     let events = state.tracker.observe(world, step);
     state.track_faults(world, step);
     let mut worst = Observation::NotApplicable;
@@ -222,7 +227,7 @@ fn check_fault_free(history: &TransactionHistory, event: TransactionEvent) -> Ob
     }
 }
 
-impl FaultFreeCommit {
+impl FaultFreeCommitMonitor {
     fn track_faults(&mut self, world: World<'_>, step: Step<'_>) {
         if step.action.as_ref().is_some_and(|action| !is_benign(action, world)) {
             self.last_fault_us = Some(step.at_us);
@@ -380,13 +385,13 @@ fn everyone_decides(termination: &mut TerminationMonitor, world: World<'_>, step
 
 /// Monitor state holding the vote time of each uncertain participant that has not crashed since.
 #[derive(Clone, Debug, Default, Hash)]
-struct NonBlocking {
+struct NonBlockingMonitor {
     tracker: TransactionTracker,
     bound_us: u64,
     waiting: VecMap<(TransactionId, NodeId), u64>,
 }
 
-fn nonblocking(state: &mut NonBlocking, world: World<'_>, step: Step<'_>) -> Observation {
+fn nonblocking(state: &mut NonBlockingMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let mut has_decided = false;
     for (transaction, event) in state.tracker.observe(world, step) {
         match event {

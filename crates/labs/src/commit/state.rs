@@ -31,9 +31,9 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     state
 }
 
-type Put<'a> = dyn FnMut(&str, Value) + 'a;
+type FieldWriter<'a> = dyn FnMut(&str, Value) + 'a;
 
-fn put_coordinator(node: Node<'_>, coordinator: &Coordinator, put: &mut Put<'_>) {
+fn put_coordinator(node: Node<'_>, coordinator: &Coordinator, put: &mut FieldWriter<'_>) {
     put_status(node, put);
     put("transactions", transactions(node));
     let per_transaction = |to_value: fn(&CoordinatorTransaction) -> Value| -> Value {
@@ -75,7 +75,7 @@ fn votes(txn: &CoordinatorTransaction) -> Value {
     votes.collect::<Map<_, _>>().into()
 }
 
-fn put_participant(node: Node<'_>, participant: &Participant, put: &mut Put<'_>) {
+fn put_participant(node: Node<'_>, participant: &Participant, put: &mut FieldWriter<'_>) {
     put_status(node, put);
     put("transactions", transactions(node));
     put("votes", own_votes(node));
@@ -100,7 +100,7 @@ fn put_participant(node: Node<'_>, participant: &Participant, put: &mut Put<'_>)
     put("refuse_next", json!(participant.refuse_next));
 }
 
-fn put_client(client: &Client, put: &mut Put<'_>) {
+fn put_client(client: &Client, put: &mut FieldWriter<'_>) {
     put("role", json!("client"));
     let open = client.open.values().map(|open| (open.transaction.to_string(), json!(open.attempts)));
     put("open", open.collect::<Map<_, _>>().into());
@@ -110,7 +110,7 @@ fn put_client(client: &Client, put: &mut Put<'_>) {
 }
 
 /// Adds the durable state of a crashed node.
-fn put_durable(node: Node<'_>, stable: &Stable, put: &mut Put<'_>) {
+fn put_durable(node: Node<'_>, stable: &Stable, put: &mut FieldWriter<'_>) {
     match stable {
         Stable::Blank => put("role", json!(role_name(node))),
         Stable::Coordinator(disk) => {
@@ -146,7 +146,7 @@ fn role_name(node: Node<'_>) -> &'static str {
 }
 
 /// Adds the node's role, its focused transaction and that transaction's status.
-fn put_status(node: Node<'_>, put: &mut Put<'_>) {
+fn put_status(node: Node<'_>, put: &mut FieldWriter<'_>) {
     let focus = node_view::focused_transaction(node);
     put("role", json!(role_name(node)));
     put("transaction", json!(focus.map(|(transaction, _)| transaction.to_string())));

@@ -3,8 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    BadTransfer, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Reply, State, TransferPart,
-    Vote,
+    Command, Decision, DecisionReason, Message, NoVoteReason, Note, Reply, State, TransferPart,
+    TransferRejectReason, Vote,
 };
 
 use super::node_view::TransactionStatus;

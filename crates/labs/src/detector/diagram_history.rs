@@ -23,7 +23,7 @@ pub(super) const MAX_ARRIVALS: usize = 24;
 /// The time of one evaluation in microseconds, and each member's φ in tenths, indexed by its number minus one.
 type PhiSample = (u64, [u8; MAX_LANE_MEMBERS]);
 
-/// What the observers have seen since they last booted.
+/// The events that the observers have seen since they last booted.
 #[derive(Clone, Default)]
 pub(super) struct Observations {
     /// The arrival times of each peer's recent heartbeats, in microseconds.

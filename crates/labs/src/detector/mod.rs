@@ -38,7 +38,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
+    preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",
     ..strings::LAB
 };

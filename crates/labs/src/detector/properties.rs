@@ -8,7 +8,7 @@ use faultscope_protocol::detector::{
 };
 use faultscope_sim::{Action, Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::state::{distrusted_peers, healthy_members, may_change_suspicions};
+use super::state::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
 use super::strings::setting;
 use super::{Node, Step, World};
 
@@ -232,7 +232,7 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
 fn find_false_suspicion(world: World<'_>) -> Option<(NodeId, NodeId)> {
     let healthy: VecMap<NodeId, &Member> = healthy_members(world).collect();
     healthy.iter().find_map(|(observer, member)| {
-        Some((*observer, distrusted_peers(member).find(|id| healthy.contains_key(id))?))
+        Some((*observer, suspected_or_faulty_peers(member).find(|id| healthy.contains_key(id))?))
     })
 }
 

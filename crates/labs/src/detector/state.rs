@@ -57,14 +57,14 @@ pub(super) fn healthy_members(world: World<'_>) -> impl Iterator<Item = (NodeId,
 /// Returns the number of suspected members.
 pub(super) fn suspected_count(world: World<'_>) -> u64 {
     let mut suspects = VecSet::new();
-    for id in healthy_members(world).flat_map(|(_, member)| distrusted_peers(member)) {
+    for id in healthy_members(world).flat_map(|(_, member)| suspected_or_faulty_peers(member)) {
         suspects.insert(id);
     }
     world.servers().filter(|node| suspects.contains(&node.id)).count() as u64
 }
 
 /// Iterates over the peers that `member` suspects or has declared faulty.
-pub(super) fn distrusted_peers(member: &Member) -> impl Iterator<Item = NodeId> {
+pub(super) fn suspected_or_faulty_peers(member: &Member) -> impl Iterator<Item = NodeId> {
     member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id)
 }
 

@@ -3,7 +3,7 @@
 //! Every node has a colour, and wears that of the leader it believes in, so split brain is two colours.
 
 mod columns;
-mod marks;
+mod common;
 mod ring;
 #[cfg(test)]
 mod tests;
@@ -15,11 +15,11 @@ use faultscope_protocol::election::{Election, Message, Variant as Algorithm};
 use faultscope_scene::{ColorToken, Rect};
 use faultscope_sim::Status;
 
-use self::marks::own_tint;
+use self::common::own_tint;
 use super::diagram_history::History;
 use super::state::{leaders, participants};
 use super::{World, strings};
-use crate::lock::ensemble;
+use crate::lock::coordination_diagram;
 
 /// Draws the whole diagram.
 pub(super) fn draw(algorithm: Algorithm, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
@@ -116,6 +116,6 @@ pub(super) fn message_style(world: World<'_>, from: NodeId, message: &Message) -
         Message::Heartbeat { leader, .. } => {
             MessageStyle::background().with_payload(owned(String::new(), leader))
         }
-        Message::Service(ref message) => ensemble::message_style(message),
+        Message::Service(ref message) => coordination_diagram::message_style(message),
     }
 }

@@ -1,4 +1,4 @@
-//! What the diagram shows about the latest election beyond the nodes' state: its messages, how far each id has
+//! Records the latest election for the diagram: its messages, how far each id has
 //! travelled around the ring, and whom the last deletion woke.
 
 use faultscope_core::NodeId;

@@ -34,7 +34,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::takeover::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
+    preview_spec: "election:bully;r1;s4;start=settled;@50000cut.n1_n2_n3;@900000heal;@1300000crash.n5;@2000000restart.n5",
     opening: "election:bully;r1;s1;start=elect",
     ..strings::LAB
 };

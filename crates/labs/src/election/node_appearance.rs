@@ -6,7 +6,7 @@ use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Election, 
 
 use super::state::leader_view;
 use super::{Node, strings};
-use crate::lock::ensemble::{self, znode_label};
+use crate::lock::coordination_diagram::{self, znode_label};
 
 pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     let base = || base_appearance(node, lang);
@@ -18,7 +18,9 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         Some(Election::RandomMax(_) | Election::Ring(_)) => base(),
         Some(Election::Bully(bully)) => bully_appearance(bully, base(), lang),
         Some(Election::Candidate(candidate)) => candidate_appearance(candidate, base(), lang),
-        Some(Election::Service(server)) => ensemble::server_appearance(server, strings::SERVICE_LEADER, lang),
+        Some(Election::Service(server)) => {
+            coordination_diagram::server_appearance(server, strings::SERVICE_LEADER, lang)
+        }
     }
 }
 

@@ -9,7 +9,7 @@ mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, Widgets, font,
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
@@ -194,7 +194,7 @@ fn list_orders(history: &History) -> String {
 
 /// Draws a bracket under part of a strip, labelled with the first of `texts` that fits.
 fn draw_bracket(
-    widgets: &mut Widgets<'_>,
+    widgets: &mut WidgetPainter<'_>,
     mut row: Rect,
     (left, right): (f64, f64),
     texts: &[&str],

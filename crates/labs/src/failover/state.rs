@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::failover::{
-    Client, Failover, Outage, Rule, SITES, Site, Stable, View, WITNESS_ID, Witness,
+    Client, Failover, FailoverMilestones, Rule, SITES, Site, Stable, View, WITNESS_ID, Witness,
 };
 use faultscope_protocol::replication::{Log, Write};
 use faultscope_sim::Status;
@@ -103,8 +103,8 @@ pub(super) fn is_split_brain(world: World<'_>) -> bool {
 /// Returns the durations in microseconds of detection, decision, start-up and rediscovery by a client.
 ///
 /// A phase that has not finished is `None`.
-pub(super) fn outage_phases(outage: Outage) -> [Option<u64>; 4] {
-    let Outage { heard_us, detected_us, decided_us, started_us, served_us } = outage;
+pub(super) fn outage_phases(outage: FailoverMilestones) -> [Option<u64>; 4] {
+    let FailoverMilestones { heard_us, detected_us, decided_us, started_us, served_us } = outage;
     [(heard_us, detected_us), (detected_us, decided_us), (decided_us, started_us), (started_us, served_us)]
         .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
 }

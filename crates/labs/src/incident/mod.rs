@@ -30,7 +30,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::AVAILABILITY, &experiments::STAGES],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
+    preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
     opening: "incident:whole;r1;s1",
     ..strings::LAB
 };

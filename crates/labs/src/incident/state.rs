@@ -3,8 +3,8 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::incident::{
-    BALANCER, CONSOLE, HOST, Host, HostFault, Incident, IncidentNode, MONITOR, MONITOR_ID, Monitor, Service,
-    ServiceVersion, Stable, hosts,
+    BALANCER, CONSOLE, HOST, Host, HostFault, IncidentMilestones, IncidentNode, MONITOR, MONITOR_ID, Monitor,
+    Service, ServiceVersion, Stable, hosts,
 };
 use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
@@ -71,12 +71,12 @@ fn host_state(host: &Host) -> Value {
 }
 
 /// Returns the name of the stage that an incident has reached.
-pub(super) const fn stage_name(incident: &Incident) -> &'static str {
+pub(super) const fn stage_name(incident: &IncidentMilestones) -> &'static str {
     match incident {
-        Incident { alerted_us: 0, .. } => "well",
-        Incident { located_us: 0, .. } => "alerted",
-        Incident { recovered_us: 0, .. } => "located",
-        Incident { restored_us: 0, .. } => "recovered",
+        IncidentMilestones { alerted_us: 0, .. } => "well",
+        IncidentMilestones { located_us: 0, .. } => "alerted",
+        IncidentMilestones { recovered_us: 0, .. } => "located",
+        IncidentMilestones { restored_us: 0, .. } => "recovered",
         _ => "whole",
     }
 }
@@ -137,8 +137,9 @@ pub(super) fn responsive_replicas(world: World<'_>, service: Service) -> usize {
 /// Returns the durations in microseconds of detection, localisation, recovery and restoring redundancy.
 ///
 /// A stage that has not finished is `None`.
-pub(super) fn stage_durations(incident: &Incident) -> [Option<u64>; 4] {
-    let &Incident { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } = incident;
+pub(super) fn stage_durations(incident: &IncidentMilestones) -> [Option<u64>; 4] {
+    let &IncidentMilestones { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
+        incident;
     [
         (last_healthy_us, alerted_us),
         (alerted_us, located_us),

@@ -14,13 +14,13 @@ use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
 };
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::lock::{Client, Message, Owner, Params, RESOURCE, StoreCommand, Variant};
+use faultscope_protocol::lock::{Client, LockAttemptId, Message, Params, RESOURCE, StoreCommand, Variant};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 use faultscope_sim::Status;
 
 use super::diagram_history::History;
 use super::node_appearance::{activity, client_tint};
-use super::{Node, World, ensemble, state, strings};
+use super::{Node, World, coordination_diagram, state, strings};
 
 /// The smallest height of the timeline, in pixels.
 const MIN_TIMELINE_HEIGHT: f64 = 62.0;
@@ -235,11 +235,11 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
 
 /// Styles a message. A token or owner has the colour of its client.
 pub(super) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
-    let with_token = |label: String, owner: Owner, token: Option<u64>| MessageStyle {
+    let with_token = |label: String, owner: LockAttemptId, token: Option<u64>| MessageStyle {
         payload: token.map(|token| Chip::new(strings::token_label(token, lang), client_tint(owner.client))),
         ..MessageStyle::labeled(label)
     };
-    let value = |value: u64, owner: Owner| Chip::new(value.to_string(), client_tint(owner.client));
+    let value = |value: u64, owner: LockAttemptId| Chip::new(value.to_string(), client_tint(owner.client));
     match *message {
         Message::Answer { owner, asked: StoreCommand::SetNx, is_ok: true, token } => {
             with_token("OK".to_owned(), owner, token)
@@ -261,7 +261,7 @@ pub(super) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
         Message::Answer { .. } | Message::Unlocked { .. } | Message::Primary { .. } => {
             MessageStyle::background()
         }
-        Message::Service(ref message) => ensemble::message_style(message),
+        Message::Service(ref message) => coordination_diagram::message_style(message),
         Message::Replicate { lock, .. } => MessageStyle {
             payload: lock.map(|key| owner_chip(key.owner.client)),
             ..MessageStyle::labeled(faultscope_core::Message::name(message))

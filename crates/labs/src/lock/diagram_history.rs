@@ -13,7 +13,7 @@ use super::{Step, World, state};
 /// The number of finished spans kept.
 const MAX_FINISHED_SPANS: usize = 128;
 
-/// What was true of a client during a span.
+/// The state of a client during a span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SpanKind {
     /// The service considered it the holder.

@@ -11,7 +11,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::coordination::{SessionId, State, Zxid};
-use faultscope_protocol::lock::{Message, Note, Owner, Params, Phase, Variant};
+use faultscope_protocol::lock::{LockAttemptId, Message, Note, Params, Phase, Variant};
 use faultscope_sim::StepKind;
 
 use super::{Step, World, state};
@@ -21,7 +21,7 @@ const HISTORY_PER_CLIENT: usize = 4;
 /// An active grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Grant {
-    owner: Owner,
+    owner: LockAttemptId,
     expiry: ExpiryCondition,
 }
 
@@ -41,16 +41,16 @@ pub(super) enum LockEvent {
     /// The service granted the lock.
     Granted {
         /// The new holder.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The fencing token, if any.
         token: Option<u64>,
         /// The holder of a conflicting active grant, if any.
-        other: Option<Owner>,
+        other: Option<LockAttemptId>,
     },
     /// The resource answered a read, or accepted a write.
     Served {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
         is_write: bool,
     },
 }
@@ -60,18 +60,18 @@ pub(super) enum LockEvent {
 pub(super) struct GrantTracker {
     active: Vec<Grant>,
     /// Time of the first request in each client's latest attempt, in microseconds.
-    request_times: Vec<(Owner, u64)>,
+    request_times: Vec<(LockAttemptId, u64)>,
     /// The masters that have set their key for each client's newest attempt.
-    votes: Vec<(Owner, NodeId)>,
+    votes: Vec<(LockAttemptId, NodeId)>,
     /// Each client's recent grants, with their ranks in the global grant order.
-    ranks: Vec<(Owner, u64)>,
+    ranks: Vec<(LockAttemptId, u64)>,
     grant_count: u64,
     /// The coordination service's highest committed zxid.
     committed: Zxid,
     /// The owner and rank of each lock znode in the committed state.
-    queue: Vec<(Owner, u64)>,
+    queue: Vec<(LockAttemptId, u64)>,
     /// The holder in the committed state.
-    holder: Option<Owner>,
+    holder: Option<LockAttemptId>,
 }
 
 impl GrantTracker {
@@ -105,17 +105,17 @@ impl GrantTracker {
     }
 
     /// Returns a grant's rank in the global order, or `None` if it never existed or was pruned.
-    pub(super) fn rank(&self, owner: Owner) -> Option<u64> {
+    pub(super) fn rank(&self, owner: LockAttemptId) -> Option<u64> {
         self.ranks.iter().find(|(entry, _)| *entry == owner).map(|&(_, rank)| rank)
     }
 
     /// Returns the owner of a znode queued ahead of `owner`, if any.
-    pub(super) fn queued_ahead_of(&self, owner: Owner) -> Option<Owner> {
+    pub(super) fn queued_ahead_of(&self, owner: LockAttemptId) -> Option<LockAttemptId> {
         let rank = self.rank(owner)?;
         self.queue.iter().find(|(_, other)| *other < rank).map(|&(other, _)| other)
     }
 
-    fn record_request(&mut self, owner: Owner, at_us: u64) {
+    fn record_request(&mut self, owner: LockAttemptId, at_us: u64) {
         match self.request_times.iter_mut().find(|(entry, _)| entry.client == owner.client) {
             Some(entry) if entry.0 < owner => *entry = (owner, at_us),
             Some(_) => {}
@@ -156,11 +156,11 @@ impl GrantTracker {
         }
     }
 
-    fn end_grant(&mut self, owner: Owner) {
+    fn end_grant(&mut self, owner: LockAttemptId) {
         self.active.retain(|grant| grant.owner != owner);
     }
 
-    fn lease_expiry(&self, owner: Owner, params: &Params) -> ExpiryCondition {
+    fn lease_expiry(&self, owner: LockAttemptId, params: &Params) -> ExpiryCondition {
         let Some(lease_us) = params.lease_us() else { return ExpiryCondition::Never };
         let request = self.request_times.iter().find(|(entry, _)| *entry == owner);
         ExpiryCondition::At(request.map_or(0, |&(_, requested_us)| requested_us.saturating_add(lease_us)))
@@ -172,7 +172,7 @@ impl GrantTracker {
         world: World<'_>,
         params: &Params,
         step: Step<'_>,
-        owner: Owner,
+        owner: LockAttemptId,
     ) -> Option<LockEvent> {
         let master = step.node?;
         let grant = Grant { owner, expiry: self.lease_expiry(owner, params) };
@@ -217,7 +217,7 @@ impl GrantTracker {
 
     /// Checks a client's claim to the lock. A claim from a stale read, whose znode is gone, grants nothing.
     /// If the znode exists, any other holder is a conflict.
-    fn check_claim(&self, owner: Owner, token: Option<u64>) -> Option<LockEvent> {
+    fn check_claim(&self, owner: LockAttemptId, token: Option<u64>) -> Option<LockEvent> {
         let holder = self.holder.filter(|holder| *holder != owner)?;
         let is_queued = self.queue.iter().any(|(entry, _)| *entry == owner);
         is_queued.then_some(LockEvent::Granted { owner, token, other: Some(holder) })
@@ -241,12 +241,12 @@ impl GrantTracker {
         LockEvent::Granted { owner, token, other }
     }
 
-    fn record_rank(&mut self, owner: Owner, rank: u64) {
+    fn record_rank(&mut self, owner: LockAttemptId, rank: u64) {
         if self.rank(owner).is_some() {
             return;
         }
         self.ranks.push((owner, rank));
-        let same_client = |(entry, _): &&(Owner, u64)| entry.client == owner.client;
+        let same_client = |(entry, _): &&(LockAttemptId, u64)| entry.client == owner.client;
         if self.ranks.iter().filter(same_client).count() > HISTORY_PER_CLIENT
             && let Some(oldest) = self.ranks.iter().position(|(entry, _)| entry.client == owner.client)
         {
@@ -263,7 +263,7 @@ impl Grant {
 
 /// Returns whether the client is still waiting for or using this grant. One made after it gave up or crashed
 /// has no holder.
-fn is_current_attempt(world: World<'_>, owner: Owner) -> bool {
+fn is_current_attempt(world: World<'_>, owner: LockAttemptId) -> bool {
     let client = world.node(owner.client).and_then(state::as_client);
     let attempt = client.filter(|client| client.owner(owner.client) == Some(owner));
     let phase = attempt.and_then(|client| client.job.as_ref()).map(|job| job.phase);

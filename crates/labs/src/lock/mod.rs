@@ -5,9 +5,9 @@
 
 mod controls;
 pub(crate) mod coordination;
+pub(crate) mod coordination_diagram;
 mod diagram;
 mod diagram_history;
-pub(crate) mod ensemble;
 mod experiments;
 mod grant_tracker;
 mod node_appearance;
@@ -32,7 +32,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::SESSION, &experiments::CLOCK],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
+    preview_spec: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000;@100000pause.c1;@600000resume.c1",
     opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",
     ..strings::LAB
 };

@@ -8,7 +8,7 @@ use faultscope_protocol::lock::{
     Client, Lock, MUTEX, Phase, RESOURCE, RecipeStep, Resource, SERVICE, Variant,
 };
 
-use super::{Node, World, ensemble, state, strings};
+use super::{Node, World, coordination_diagram, state, strings};
 
 /// Returns the timeline epoch that stands for a client.
 pub(super) fn client_epoch(client: NodeId) -> u64 {
@@ -40,7 +40,7 @@ pub(super) fn appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAp
         Some(Lock::Client(client)) => client_appearance(world, node.id, client, lang),
         Some(Lock::Service(server)) => {
             let is_chubby = state::lock_variant(node) == Some(Variant::Chubby);
-            ensemble::server_appearance(
+            coordination_diagram::server_appearance(
                 server,
                 if is_chubby { strings::MASTER } else { strings::LEADER },
                 lang,

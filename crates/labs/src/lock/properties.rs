@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::lock::{Message, Note, Owner, Phase, Stable, Variant};
+use faultscope_protocol::lock::{LockAttemptId, Message, Note, Phase, Stable, Variant};
 use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
 use super::grant_tracker::{GrantTracker, LockEvent};
@@ -86,7 +86,7 @@ pub(super) fn grant_timeout_us(settings: &Settings) -> u64 {
     times_us.into_iter().fold(0, u64::saturating_add)
 }
 
-fn client_name(owner: Owner) -> String {
+fn client_name(owner: LockAttemptId) -> String {
     owner.client.to_string()
 }
 
@@ -130,7 +130,7 @@ fn no_lost_increment(_: &mut (), world: World<'_>, step: Step<'_>) -> Observatio
 #[derive(Clone, Debug, Default, Hash)]
 struct StaleWriteState {
     tracker: GrantTracker,
-    latest: Option<(u64, Owner)>,
+    latest: Option<(u64, LockAttemptId)>,
 }
 
 fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_>) -> Observation {
@@ -260,14 +260,14 @@ fn mutexes_in_order(monitor: &mut MutexQueues, _: World<'_>, step: Step<'_>) -> 
 
 impl MutexQueues {
     /// Queues a request, replacing the client's entry for any earlier command.
-    fn enqueue(&mut self, id: NodeId, Owner { client, op, .. }: Owner) {
+    fn enqueue(&mut self, id: NodeId, LockAttemptId { client, op, .. }: LockAttemptId) {
         self.waiting.retain(|&(mutex, waiter, queued_op)| (mutex, waiter) != (id, client) || queued_op >= op);
         if !self.waiting.iter().any(|&(mutex, waiter, _)| (mutex, waiter) == (id, client)) {
             self.waiting.push((id, client, op));
         }
     }
 
-    fn check_grant(&mut self, id: NodeId, owner: Owner) -> Observation {
+    fn check_grant(&mut self, id: NodeId, owner: LockAttemptId) -> Observation {
         let first = self.waiting.iter().find(|(mutex, ..)| *mutex == id).copied();
         self.waiting.retain(|&(mutex, client, _)| (mutex, client) != (id, owner.client));
         match first.filter(|(_, client, _)| *client != owner.client) {

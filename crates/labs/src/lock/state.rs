@@ -9,8 +9,8 @@ use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
-    Client, LOCK_ROOT, Lock, LockKey, MUTEX, Mutex, Owner, RESOURCE, Resource, SERVICE, Stable, Store,
-    Variant,
+    Client, LOCK_ROOT, Lock, LockAttemptId, LockKey, MUTEX, Mutex, RESOURCE, Resource, SERVICE, Stable,
+    Store, Variant,
 };
 use faultscope_sim::Status;
 use serde_json::{Map, Value, json};
@@ -100,7 +100,7 @@ pub(super) fn granted_token(world: World<'_>) -> Option<u64> {
 }
 
 /// Returns the holder according to this store or mutex alone.
-pub(super) fn holder_at(node: Node<'_>) -> Option<Owner> {
+pub(super) fn holder_at(node: Node<'_>) -> Option<LockAttemptId> {
     match node.machine() {
         Some(Lock::Store(store)) => store.lock.map(|key| key.owner),
         Some(Lock::Mutex(mutex)) => mutex.holder,
@@ -116,10 +116,10 @@ pub(super) fn holders(world: World<'_>) -> Vec<NodeId> {
     let mut holders: Vec<NodeId> = match variant {
         Some(Variant::LocalMutex) => servers().filter_map(holder_at).map(|owner| owner.client).collect(),
         Some(Variant::Redlock) => {
-            let votes: Vec<Owner> = servers().filter_map(holder_at).collect();
+            let votes: Vec<LockAttemptId> = servers().filter_map(holder_at).collect();
             let masters = world.servers().filter(|node| node.role() != RESOURCE).count();
             let has_majority =
-                |owner: &&Owner| votes.iter().filter(|vote| *vote == *owner).count() * 2 > masters;
+                |owner: &&LockAttemptId| votes.iter().filter(|vote| *vote == *owner).count() * 2 > masters;
             votes.iter().find(has_majority).map(|owner| owner.client).into_iter().collect()
         }
         Some(variant) if variant.uses_service() => {
@@ -177,7 +177,7 @@ pub(super) fn newest_state(world: World<'_>) -> Option<&State> {
 pub(super) fn queued_clients(state: &State) -> Vec<NodeId> {
     let names = state.children(LOCK_ROOT).into_iter();
     let data = names.filter_map(|name| state.znodes.get(&format!("{LOCK_ROOT}/{name}")));
-    data.filter_map(|znode| Owner::parse(&znode.data)).map(|owner| owner.client).collect()
+    data.filter_map(|znode| LockAttemptId::parse(&znode.data)).map(|owner| owner.client).collect()
 }
 
 fn znode_holder(state: &State) -> Option<NodeId> {
@@ -185,16 +185,16 @@ fn znode_holder(state: &State) -> Option<NodeId> {
 }
 
 /// Returns the owner and creation zxid of each lock znode, in queue order.
-pub(super) fn queued_znodes(state: &State) -> Vec<(Owner, Zxid)> {
+pub(super) fn queued_znodes(state: &State) -> Vec<(LockAttemptId, Zxid)> {
     let names = state.children(LOCK_ROOT).into_iter();
     let znodes = names.filter_map(|name| state.znodes.get(&format!("{LOCK_ROOT}/{name}")));
-    znodes.filter_map(|znode| Some((Owner::parse(&znode.data)?, znode.created))).collect()
+    znodes.filter_map(|znode| Some((LockAttemptId::parse(&znode.data)?, znode.created))).collect()
 }
 
 /// A grant derived from the coordination service's state.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ZnodeGrant {
-    pub(super) owner: Owner,
+    pub(super) owner: LockAttemptId,
     /// The fencing token, in variants that issue them.
     pub(super) token: Option<u64>,
     /// The owning session, if the znode is ephemeral.
@@ -212,7 +212,7 @@ pub(super) fn znode_grant(state: &State, variant: Variant) -> Option<ZnodeGrant>
         Variant::Chubby => Some(u64::from(parent.version)),
         _ => None,
     };
-    Some(ZnodeGrant { owner: Owner::parse(&znode.data)?, token, session: znode.owner })
+    Some(ZnodeGrant { owner: LockAttemptId::parse(&znode.data)?, token, session: znode.owner })
 }
 
 /// Returns the newest state persisted by a majority, if it supersedes `last_committed`. It counts as

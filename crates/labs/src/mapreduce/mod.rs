@@ -31,7 +31,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
+    preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     opening: "mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000",
     ..strings::LAB
 };

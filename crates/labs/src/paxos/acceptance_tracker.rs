@@ -16,11 +16,11 @@ use super::{Step, World};
 pub(super) struct AcceptanceTracker(VoteTracker<Vote, u32>);
 
 /// A value chosen in the current step.
-pub(super) type Choice = vote_tracker::ChosenVote<Vote, u32>;
+pub(super) type ChosenValue = vote_tracker::ChosenVote<Vote, u32>;
 
 impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the value that they chose, if any.
-    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<ChosenValue> {
         let is_crash = step.kind == StepKind::Crash;
         let node = step.node.filter(|_| is_crash || !step.sent.is_empty()).and_then(|id| world.node(id))?;
         let params = node.params()?;

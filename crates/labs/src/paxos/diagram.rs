@@ -10,7 +10,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Vote, VoteState, Widgets, font,
+    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, LEARNER, PROPOSER};
@@ -224,7 +224,7 @@ fn draw_acceptor(diagram: &mut Diagram<'_>, view: &dyn DiagramSource, id: NodeId
     draw_storage(&mut widgets, content, storage);
 }
 
-fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: StoredValues<'_>) {
+fn draw_storage(widgets: &mut WidgetPainter<'_>, mut rect: Rect, storage: StoredValues<'_>) {
     match storage {
         StoredValues::Value(value) => draw_value(widgets, rect, value),
         StoredValues::Log(last_slot, entry) => {
@@ -253,7 +253,7 @@ fn draw_storage(widgets: &mut Widgets<'_>, mut rect: Rect, storage: StoredValues
 }
 
 /// Draws a value as large as possible, with its caption below it or, in a flat rectangle, beside it.
-fn draw_value(widgets: &mut Widgets<'_>, mut rect: Rect, value: Option<CaptionedValue>) {
+fn draw_value(widgets: &mut WidgetPainter<'_>, mut rect: Rect, value: Option<CaptionedValue>) {
     let CaptionedValue { chip, caption } = value.unwrap_or_else(|| CaptionedValue {
         chip: Chip::new("–", Tint::Neutral).with_state(ChipState::Absent),
         caption: String::new(),

@@ -9,6 +9,7 @@ mod acceptance_tracker;
 mod controls;
 mod diagram;
 mod diagram_history;
+mod diagram_source;
 mod multi;
 mod node_appearance;
 mod properties;
@@ -17,7 +18,6 @@ mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
-mod view;
 mod vote_tracker;
 
 use faultscope_framework::lab::Lab;
@@ -32,7 +32,7 @@ type Step<'a> = TypedStep<'a, Paxos>;
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t25",
+    preview_spec: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t25",
     opening: "paxos:single;r1;s1;clients=2;proposals=1",
     ..strings::LAB
 };

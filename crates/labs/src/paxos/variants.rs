@@ -22,7 +22,7 @@ use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactor
 use super::diagram_history::PaxosHistory;
 use super::multi::MULTI_PAXOS;
 use super::strings::{self, argument, command, setting, variant};
-use super::{Node, World, controls, node_appearance, properties, state, view};
+use super::{Node, World, controls, diagram_source, node_appearance, properties, state};
 
 /// The model of single-decree Paxos.
 struct PaxosModel;
@@ -213,7 +213,7 @@ impl LabModel for PaxosModel {
     }
 
     fn draw(&self, world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
-        view::draw(world, history, diagram);
+        diagram_source::draw(world, history, diagram);
     }
 
     fn message_style(
@@ -223,7 +223,7 @@ impl LabModel for PaxosModel {
         message: &Message,
         _: Lang,
     ) -> MessageStyle {
-        view::message_style(world, to, message)
+        diagram_source::message_style(world, to, message)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

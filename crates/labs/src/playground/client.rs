@@ -5,10 +5,10 @@ use faultscope_core::{Effects, Environment, Input, NodeId};
 use serde::Serialize;
 use serde_json::Value;
 
-use super::machine::Playground;
 use super::protocol::{
     Answer, Challenge, Message, Note, Operation, Params, Reply, Request, Timer, abbreviate, message_id,
 };
+use super::state_machine::PlaygroundNode;
 
 const KEY_DOES_NOT_EXIST: u64 = 20;
 const PRECONDITION_FAILED: u64 = 22;
@@ -27,7 +27,7 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn handle(&mut self, input: Input<Playground>, fx: &mut Effects<'_, Playground>) {
+    pub(super) fn handle(&mut self, input: Input<PlaygroundNode>, fx: &mut Effects<'_, PlaygroundNode>) {
         match input {
             Input::Command { op, body: request } => {
                 let json = request_body(request.operation, message_id(op)).into();

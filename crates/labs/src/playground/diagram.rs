@@ -11,9 +11,9 @@ use faultscope_sim::Status;
 use serde_json::Value;
 
 use super::diagram_history::{Observation, Observations};
-use super::machine::Playground;
 use super::properties::leader_name;
 use super::protocol::{Answer, Message, Operation, abbreviate};
+use super::state_machine::PlaygroundNode;
 use super::{Node, World, strings};
 
 /// The colour of `node.show` that follows the eight owner colours.
@@ -78,7 +78,7 @@ fn draw_server(
     diagram: &mut Diagram<'_>,
     (disc, label, anchor): (Rect, Rect, Anchor),
 ) {
-    let (lang, server) = (diagram.lang(), node.machine().and_then(Playground::server));
+    let (lang, server) = (diagram.lang(), node.machine().and_then(PlaygroundNode::server));
     let mut style = diagram.node_style(node.id, NodeShape::Disc);
     style.tint = match server {
         Some(server) if server.failure().is_some() || server.color == RED => Tint::Danger,
@@ -156,7 +156,7 @@ pub(super) fn describe_answer(answer: &Answer, lang: Lang) -> String {
 }
 
 pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
-    match node.machine().and_then(Playground::server) {
+    match node.machine().and_then(PlaygroundNode::server) {
         Some(server) if server.failure().is_some() => NodeAppearance {
             remark: strings::STOPPED.get(lang).to_owned(),
             severity: Severity::Danger,

@@ -1,12 +1,12 @@
-//! What the clients have observed so far, for the diagram.
+//! Records the results that the clients have observed, for the diagram.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_sim::History;
 
-use super::machine::Playground;
 use super::protocol::{Answer, Operation, Reply};
+use super::state_machine::PlaygroundNode;
 use super::{Step, World};
 
 /// The clients' view of the run.
@@ -31,7 +31,7 @@ pub(super) struct Observation {
     pub(super) sum: u64,
 }
 
-impl History<Playground> for Observations {
+impl History<PlaygroundNode> for Observations {
     fn record(&mut self, _: World<'_>, step: Step<'_>) {
         self.cost.record(&step);
         let Some(reply) = step.reply() else { return };

@@ -7,10 +7,10 @@
 mod client;
 mod diagram;
 mod diagram_history;
-mod machine;
 mod properties;
 mod protocol;
 mod server;
+mod state_machine;
 mod strings;
 #[cfg(test)]
 mod tests;
@@ -19,16 +19,16 @@ mod variants;
 use faultscope_framework::lab::Lab;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
-use self::machine::Playground;
+use self::state_machine::PlaygroundNode;
 
-type World<'a> = TypedWorld<'a, Playground>;
-type Node<'a> = TypedNode<'a, Playground>;
-type Step<'a> = TypedStep<'a, Playground>;
+type World<'a> = TypedWorld<'a, PlaygroundNode>;
+type Node<'a> = TypedNode<'a, PlaygroundNode>;
+type Step<'a> = TypedStep<'a, PlaygroundNode>;
 
 /// The playground lab. On the web, its runs need [`faultscope_sandbox::load`].
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
-    miniature: "playground:broadcast;r1;s1;code=solution;t60",
+    preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
     ..strings::LAB
 };

@@ -12,8 +12,8 @@ use faultscope_sim::{
 };
 
 use super::client::{expected_reply, request_body};
-use super::machine::Playground;
 use super::protocol::{Answer, Challenge, Operation, Reply, Request, abbreviate, message_id};
+use super::state_machine::PlaygroundNode;
 use super::{Step, World};
 
 /// The time in which a connected majority must elect one of its members, in microseconds.
@@ -36,30 +36,36 @@ pub(super) fn all(challenge: Challenge) -> Vec<Property> {
         properties.push(always("available", false, available));
     }
     properties.extend(match challenge {
-        Challenge::Echo => vec![eventually("responsive", Successes::of_each_server())],
+        Challenge::Echo => vec![eventually("responsive", AvailabilityGoal::of_each_server())],
         Challenge::UniqueIds => {
             vec![
                 always("unique", PersistentMap::default(), unique),
-                eventually("responsive", Successes::of_each_server()),
+                eventually("responsive", AvailabilityGoal::of_each_server()),
             ]
         }
         Challenge::Broadcast => {
-            vec![always("integrity", VecSet::new(), integrity), eventually("delivered", Delivery::default())]
+            vec![
+                always("integrity", VecSet::new(), integrity),
+                eventually("delivered", BroadcastDeliveryGoal::default()),
+            ]
         }
         Challenge::Counter => {
-            vec![always("no-overcount", 0, no_overcount), eventually("converges", Counter::default())]
+            vec![
+                always("no-overcount", 0, no_overcount),
+                eventually("converges", CounterConvergenceGoal::default()),
+            ]
         }
         Challenge::LeaderElection => vec![
             always("one-leader", PersistentMap::default(), one_leader),
             always("failover", (), failover),
-            eventually("agreement", Agreement::default()),
+            eventually("agreement", LeaderAgreementGoal::default()),
         ],
         Challenge::KeyValue => vec![
-            linearizability::property(HistoryAdapter::<Playground> {
+            linearizability::property(HistoryAdapter::<PlaygroundNode> {
                 operation: key_operation,
                 result: key_result,
             }),
-            eventually("progress", Successes::of_each_operation()),
+            eventually("progress", AvailabilityGoal::of_each_operation()),
         ],
     });
     properties
@@ -96,10 +102,10 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let Some(failure) = server.failure() else { return Observation::Held };
     let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
-    let place = format!("{}{line}", server.call.handler());
+    let location = format!("{}{line}", server.call.handler());
     Observation::violated(&[
         ("node", &id),
-        ("place", &place),
+        ("location", &location),
         ("step", &step.number),
         ("error", &failure.kind),
     ])
@@ -291,13 +297,13 @@ impl<G: Goal> Monitor for GoalMonitor<G> {
 
 /// The goal that requests keep succeeding at every server, or for every kind of operation.
 #[derive(Clone, Hash)]
-struct Successes {
+struct AvailabilityGoal {
     is_per_server: bool,
     /// The time of the latest success, by server or by kind.
     latest_us: VecMap<String, u64>,
 }
 
-impl Successes {
+impl AvailabilityGoal {
     const fn of_each_server() -> Self {
         Self { is_per_server: true, latest_us: VecMap::new() }
     }
@@ -307,7 +313,7 @@ impl Successes {
     }
 }
 
-impl Goal for Successes {
+impl Goal for AvailabilityGoal {
     fn forget(&mut self) {
         self.latest_us.clear();
     }
@@ -338,13 +344,13 @@ impl Goal for Successes {
 
 /// The goal that every server's latest read has every acknowledged message.
 #[derive(Clone, Default, Hash)]
-struct Delivery {
+struct BroadcastDeliveryGoal {
     /// Each acknowledged message and the server that acknowledged it.
     acknowledged: VecMap<u64, NodeId>,
     reads: VecMap<NodeId, Arc<[u64]>>,
 }
 
-impl Goal for Delivery {
+impl Goal for BroadcastDeliveryGoal {
     fn forget(&mut self) {
         self.reads.clear();
     }
@@ -377,14 +383,14 @@ impl Goal for Delivery {
 /// The goal that every server's latest read is the same sum: that of all acknowledged additions and some of those
 /// with an unknown outcome.
 #[derive(Clone, Default, Hash)]
-struct Counter {
+struct CounterConvergenceGoal {
     acknowledged: u64,
     /// The additions that are pending or have an unknown outcome, by `msg_id`.
     uncertain: VecMap<u64, u64>,
     reads: VecMap<NodeId, u64>,
 }
 
-impl Counter {
+impl CounterConvergenceGoal {
     fn is_possible(&self, value: u64) -> bool {
         let mut sums = VecSet::new();
         sums.insert(self.acknowledged);
@@ -395,7 +401,7 @@ impl Counter {
     }
 }
 
-impl Goal for Counter {
+impl Goal for CounterConvergenceGoal {
     fn forget(&mut self) {
         self.reads.clear();
     }
@@ -431,9 +437,9 @@ impl Goal for Counter {
 
 /// The goal that every server's latest answer names the same leader.
 #[derive(Clone, Default, Hash)]
-struct Agreement(VecMap<NodeId, Option<NodeId>>);
+struct LeaderAgreementGoal(VecMap<NodeId, Option<NodeId>>);
 
-impl Goal for Agreement {
+impl Goal for LeaderAgreementGoal {
     fn forget(&mut self) {
         self.0.clear();
     }

@@ -124,7 +124,7 @@ impl faultscope_core::Timer for Timer {
     }
 }
 
-/// What a client asks of a server.
+/// An operation that a client requests from a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub(super) enum Operation {
     Echo,

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId};
-use faultscope_sandbox::{Boot, Effect, Event, Failure, Process};
+use faultscope_sandbox::{BootParams, Effect, Event, Failure, Process};
 use serde::{Serialize, Serializer};
 use serde_json::{Map, json};
 
-use super::machine::Playground;
 use super::protocol::{Challenge, Message, Note, Timer};
+use super::state_machine::PlaygroundNode;
 
 /// The sender of the `topology` message. No such client exists, so the reply is discarded.
 const SETUP_CLIENT: &str = "c0";
@@ -52,13 +52,13 @@ impl Call {
 }
 
 impl Server {
-    pub(super) fn boot(stored: Option<&str>, fx: &mut Effects<'_, Playground>) -> Self {
+    pub(super) fn boot(stored: Option<&str>, fx: &mut Effects<'_, PlaygroundNode>) -> Self {
         let node_ids: Vec<String> = fx.node_config().servers.iter().map(NodeId::to_string).collect();
         let seed = fx.delay_us("program seed", 0..1 << 32) as u32;
         let (now_us, params) = (fx.now_us(), fx.params());
         let process = params
             .program
-            .boot(now_us, &Boot { id: &fx.id().to_string(), node_ids: &node_ids, stored, seed });
+            .boot(now_us, &BootParams { id: &fx.id().to_string(), node_ids: &node_ids, stored, seed });
         let mut server = Self { process, call: Call::Init, log: Vec::new(), label: "".into(), color: 0 };
         server.apply_effects(fx);
         // Maelstrom sends this once. Here a restarted server gets it again, so that it need not be persisted.
@@ -73,7 +73,7 @@ impl Server {
         server
     }
 
-    pub(super) fn handle(&mut self, input: Input<Playground>, fx: &mut Effects<'_, Playground>) {
+    pub(super) fn handle(&mut self, input: Input<PlaygroundNode>, fx: &mut Effects<'_, PlaygroundNode>) {
         if self.failure().is_some() {
             return;
         }
@@ -98,7 +98,7 @@ impl Server {
         self.process.failure()
     }
 
-    fn apply_effects(&mut self, fx: &mut Effects<'_, Playground>) {
+    fn apply_effects(&mut self, fx: &mut Effects<'_, PlaygroundNode>) {
         // Notes come first, or a write would hold them back until a later step.
         for effect in self.process.effects() {
             if let Effect::Log(text) = effect {

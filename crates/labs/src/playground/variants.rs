@@ -19,9 +19,9 @@ use serde_json::{Map, Value, json};
 
 use super::client::{MAX_DELTA, MAX_VALUE, next_request};
 use super::diagram_history::Observations;
-use super::machine::Playground;
 use super::protocol::{Challenge, Message, Operation, Params, Reply, Request, abbreviate, parse_for_display};
 use super::server::Call;
+use super::state_machine::PlaygroundNode;
 use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{LAB, Node, World, diagram, properties};
 
@@ -188,10 +188,10 @@ fn handler_call(world: &faultscope_sim::World, step: &faultscope_sim::Step) -> O
 fn cheap_state(node: Node<'_>) -> Map<String, Value> {
     let mut fields = Map::new();
     match node.machine() {
-        Some(Playground::Client(client)) => {
+        Some(PlaygroundNode::Client(client)) => {
             fields.insert("pending".to_owned(), client.pending.len().into());
         }
-        Some(Playground::Server(server)) => {
+        Some(PlaygroundNode::Server(server)) => {
             fields.insert("label".to_owned(), json!(server.label));
             fields
                 .insert("error".to_owned(), json!(server.failure().map(|failure| failure.kind.to_string())));
@@ -209,7 +209,7 @@ fn cheap_state(node: Node<'_>) -> Map<String, Value> {
 }
 
 fn state(node: Node<'_>) -> Map<String, Value> {
-    let server = node.machine().and_then(Playground::server);
+    let server = node.machine().and_then(PlaygroundNode::server);
     let state = server.map(|server| server.process.state_json().map_or(Value::Null, parse_for_display));
     state.map(|state| ("state".to_owned(), state)).into_iter().chain(cheap_state(node)).collect()
 }
@@ -244,12 +244,12 @@ impl ChallengeModel {
 }
 
 impl LabModel for ChallengeModel {
-    type Machine = Playground;
+    type Machine = PlaygroundNode;
     type History = Observations;
 
-    const FORMATTERS: Formatters<Playground> =
+    const FORMATTERS: Formatters<PlaygroundNode> =
         Formatters::new(describe_message, strings::note, describe_request, describe_reply);
-    const STATE: StateFn<Playground> = state;
+    const STATE: StateFn<PlaygroundNode> = state;
 
     fn settings(&self) -> Vec<Setting> {
         let mut settings = vec![
@@ -270,7 +270,7 @@ impl LabModel for ChallengeModel {
         self.commands
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Playground> {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
         let servers = settings.number(setting::SERVERS) as u16;
         let params = Params {
             challenge: self.challenge,

@@ -9,14 +9,14 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Setting, Settings};
-use faultscope_protocol::queue::jobs::{Message, Note, Stable};
+use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
-use super::jobs::{Node, Step, World};
 use super::strings::setting as lab_setting;
+use super::work_queue::{Node, Step, World};
 use super::{state, variants};
-use crate::queue::jobs::strings::setting as jobs_setting;
+use crate::queue::work_queue::strings::setting as work_queue_setting;
 
 mod words {
     include!(concat!(env!("OUT_DIR"), "/queue/experiments.rs"));
@@ -154,7 +154,8 @@ fn count_events(
         actions.push(at(SPAN_US / 2, Action::Restart(worker)));
     }
     let prefetch = prefetch.to_string();
-    let Some(mut run) = run_with(product, &[(jobs_setting::PREFETCH.key, &prefetch)], seed, actions) else {
+    let Some(mut run) = run_with(product, &[(work_queue_setting::PREFETCH.key, &prefetch)], seed, actions)
+    else {
         return TrialSample::Discarded;
     };
     let mut sum = 0;
@@ -226,7 +227,8 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
     let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
     // Each command publishes two messages, and the next one comes after 10 ms.
     let commands = (seconds * 100).to_string();
-    let Some(mut run) = run_with(product, &[(jobs_setting::PUBLISHES.key, &commands)], seed, vec![crash])
+    let Some(mut run) =
+        run_with(product, &[(work_queue_setting::PUBLISHES.key, &commands)], seed, vec![crash])
     else {
         return TrialSample::Discarded;
     };
@@ -264,9 +266,9 @@ fn surviving_ids(workers: &str, seed: u64) -> TrialSample {
         at(RESTART_US + 1_000, Action::Restart(BROKER)),
     ];
     let overrides = [
-        (jobs_setting::WORKERS.key, workers),
+        (work_queue_setting::WORKERS.key, workers),
         (lab_setting::WORK_US.key, "1000"),
-        (jobs_setting::PREFETCH.key, "10"),
+        (work_queue_setting::PREFETCH.key, "10"),
     ];
     let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return TrialSample::Discarded };
     let mut duplicates = 0;

@@ -8,7 +8,6 @@ mod diagram;
 mod diagram_history;
 mod experiments;
 mod impact;
-mod jobs;
 mod node_appearance;
 mod properties;
 mod record_tracker;
@@ -17,6 +16,7 @@ mod strings;
 #[cfg(test)]
 mod tests;
 mod variants;
+mod work_queue;
 
 use faultscope_framework::lab::Lab;
 use faultscope_protocol::queue::Queue;
@@ -32,7 +32,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::REDELIVERIES, &experiments::RESTARTS, &experiments::ORDER],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
+    preview_spec: "queue:eligible-leader-replicas;r1;s4;partitions=2;consumers=2;think_us=60000-100000;\
         @900000crash.n2;@1600000restart.n2",
     opening: "queue:eligible-leader-replicas;r1;s1;partitions=2;consumers=2;think_us=60000-100000",
     ..strings::LAB

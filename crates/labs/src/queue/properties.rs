@@ -8,7 +8,7 @@ use faultscope_protocol::queue::{
 };
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::record_tracker::{RequiredRecords, StableCursor, acknowledged};
+use super::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};
 use super::strings::setting;
 use super::{Node, Step, World, state, strings};
 
@@ -110,7 +110,7 @@ fn committed_kept(required: &mut RequiredRecords, world: World<'_>, step: Step<'
 /// records may still be in flight and arrive after its new ones.
 #[derive(Clone, Default, Hash)]
 struct OrderMonitor {
-    stable: StableCursor,
+    stable: LastStableOffsetCursor,
     last: VecMap<(TopicPartition, NodeId, u32), (RecordId, u32)>,
     seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
@@ -151,7 +151,7 @@ fn no_duplicate(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) ->
 /// The records that producers consider stored but that are not yet stable in the log, and those that are.
 #[derive(Clone, Default, Hash)]
 struct GapMonitor {
-    stable: StableCursor,
+    stable: LastStableOffsetCursor,
     expected: VecMap<(TopicPartition, NodeId, RecordId), u32>,
     seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
 }
@@ -277,7 +277,7 @@ fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> 
 /// rebalance costs each consumer at most one.
 const LIVELOCK_REJECTIONS: u32 = 5;
 
-/// How far the group has got in each partition, and how often it has failed to commit since.
+/// The group's progress in each partition, and the number of failed commits since then.
 #[derive(Clone, Default, Hash)]
 struct ProgressMonitor {
     next: VecMap<TopicPartition, u64>,
@@ -333,7 +333,7 @@ fn processed_twice(
 /// producer, epoch and command.
 #[derive(Clone, Default, Hash)]
 struct AtomicityMonitor {
-    stable: StableCursor,
+    stable: LastStableOffsetCursor,
     outcomes: PersistentMap<(NodeId, u32, u64), (TopicPartition, bool)>,
 }
 

@@ -10,11 +10,11 @@ use super::{Step, World, state};
 
 /// A cursor that yields each record once, as the last stable offset passes it.
 #[derive(Clone, Default, Hash)]
-pub(super) struct StableCursor {
+pub(super) struct LastStableOffsetCursor {
     next: VecMap<TopicPartition, u64>,
 }
 
-impl StableCursor {
+impl LastStableOffsetCursor {
     /// Returns the records that became stable in this step as `(partition, offset, record)`, excluding
     /// markers and aborted records.
     pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Vec<(TopicPartition, u64, Record)> {

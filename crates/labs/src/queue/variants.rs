@@ -25,7 +25,7 @@ use faultscope_sim::{FaultKind, ParseCommandError, Property, Status, TypedFactor
 
 use super::diagram_history::QueueHistory;
 use super::strings::{self, argument, command, command_name, setting, variant};
-use super::{Node, World, diagram, jobs, node_appearance, properties, state};
+use super::{Node, World, diagram, node_appearance, properties, state, work_queue};
 
 struct QueueModel {
     setting_constraints: &'static [SettingConstraint],
@@ -276,10 +276,10 @@ pub(super) static ALL: &[&dyn Variant] = &[
             (DISABLED_RULES_KEY, "commit-is-retried"),
         ],
     ),
-    &jobs::WORK_QUEUE,
-    &jobs::CONFIRMS,
-    &jobs::AUTO_ACK,
-    &jobs::PERSISTENT_ONLY,
+    &work_queue::WORK_QUEUE,
+    &work_queue::CONFIRMS,
+    &work_queue::AUTO_ACK,
+    &work_queue::PERSISTENT_ONLY,
 ];
 
 // Commands and workload

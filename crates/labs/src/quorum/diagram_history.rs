@@ -70,7 +70,7 @@ impl QuorumHistory {
                 merge(self.acknowledged.entry(operation.command.key()).or_default(), &operation.records);
             }
             if has_grown && (!is_write || !operation.stored.is_empty()) {
-                let quorum = QuorumSet::of(id, operation, is_write);
+                let quorum = QuorumSet::new(id, operation, is_write);
                 self.show(quorum, is_write);
             }
         }
@@ -154,7 +154,7 @@ impl LatestOperation {
 }
 
 impl QuorumSet {
-    fn of(client: NodeId, operation: &Operation, is_write: bool) -> Self {
+    fn new(client: NodeId, operation: &Operation, is_write: bool) -> Self {
         let (members, epoch) = match is_write {
             true => (operation.stored.clone(), newest_epoch(&operation.records)),
             false => (operation.responses.keys().copied().collect(), 0),

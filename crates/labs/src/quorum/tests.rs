@@ -47,7 +47,7 @@ struct Call {
 
 /// An oracle built from client histories, messages and stored data, sharing no code with the monitors.
 #[derive(Default)]
-struct History {
+struct Oracle {
     open: BTreeMap<u64, (Command, u64)>,
     calls: Vec<Call>,
     /// The items that each client has read or written.
@@ -57,7 +57,7 @@ struct History {
     has_lost: bool,
 }
 
-impl History {
+impl Oracle {
     fn from_spec(spec: &str) -> Self {
         let mut history = Self::default();
         observe(spec, 8_000_000, |state, step| history.observe(state, step));
@@ -145,7 +145,7 @@ fn verdicts_match_history_oracle() {
     for trial in oracle_trials(&LAB, 8, 8_000_000) {
         let result = trial.evaluate();
         let spec = result.run.to_string();
-        let history = History::from_spec(&spec);
+        let history = Oracle::from_spec(&spec);
         assert!(history.calls.len() > 50, "{spec}");
         for (id, expected) in [("fresh", history.has_stale_read()), ("no-update-lost", history.has_lost)] {
             let Some(checked) = result.properties.iter().find(|checked| checked.id == id) else {

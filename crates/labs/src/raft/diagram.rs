@@ -100,7 +100,7 @@ impl FrameInputs<'_> {
             spare -= height;
             height
         };
-        let (campaign, note) = (campaigner(node), self.note(diagram, node));
+        let (campaign, note) = (candidate_or_leader(node), self.note(diagram, node));
         let note_height = claim(note.is_some(), NOTE_HEIGHT, NOTE_HEIGHT);
         let tally_height = claim(campaign.is_some(), 16.0, 36.0);
         let caption_height = claim(campaign.is_some(), 13.0, 14.0);
@@ -137,7 +137,7 @@ impl FrameInputs<'_> {
                 style.status = leader(node).map(votes).unwrap_or_default();
             }
             diagram.node(node.id, disc, &style);
-            match campaigner(node).filter(|server| server.role != Role::Leader) {
+            match candidate_or_leader(node).filter(|server| server.role != Role::Leader) {
                 Some(server) => {
                     let tally = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
                     self.draw_votes(diagram, node.id, server, tally, Rect::default());
@@ -174,7 +174,7 @@ impl FrameInputs<'_> {
         let first_status = facts.len();
         let mut terms = Vec::new();
         for node in self.world.servers().filter(|node| !diagram.options.masked_nodes.contains(&node.id)) {
-            let Some(server) = campaigner(node) else { continue };
+            let Some(server) = candidate_or_leader(node) else { continue };
             let rank = (server.role == Role::Leader, server.current_term);
             let index = terms.partition_point(|other| *other >= rank);
             terms.insert(index, rank);
@@ -209,7 +209,7 @@ impl FrameInputs<'_> {
             diagram.localize(role).clone_into(&mut style.name);
         }
         style.name.insert_str(0, &self.zone_prefix(node));
-        if self.rival_leader(diagram, node).is_some() {
+        if self.other_leader_in_term(diagram, node).is_some() {
             diagram.localize(strings::SPLIT_BRAIN).clone_into(&mut style.status);
             style.status_tint = Tint::Danger;
         }
@@ -223,7 +223,7 @@ impl FrameInputs<'_> {
     }
 
     /// Returns another leader in the same term as the leader `node`.
-    fn rival_leader(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<&Server> {
+    fn other_leader_in_term(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<&Server> {
         diagram.violation("election-safety")?;
         let term = leader(node)?.current_term;
         let others = self.world.servers().filter(|other| other.id != node.id);
@@ -232,7 +232,7 @@ impl FrameInputs<'_> {
 
     /// Draws the votes that a server has won, with one tally for each configuration that must agree.
     fn draw_votes(&self, diagram: &mut Diagram<'_>, id: NodeId, server: &Server, row: Rect, caption: Rect) {
-        let rival = self.world.node(id).and_then(|node| self.rival_leader(diagram, node));
+        let rival = self.world.node(id).and_then(|node| self.other_leader_in_term(diagram, node));
         let vote = |voter: NodeId| {
             let is_double = rival.is_some_and(|rival| rival.votes_granted.contains(&voter));
             let state = if is_double { VoteState::No } else { VoteState::Yes };
@@ -339,7 +339,7 @@ fn draw_title(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, style: &NodeSty
 }
 
 /// Returns the state of a server that is collecting votes or has won them.
-fn campaigner(node: Node<'_>) -> Option<&Server> {
+fn candidate_or_leader(node: Node<'_>) -> Option<&Server> {
     node.machine()?.as_server().filter(|server| server.role != Role::Follower)
 }
 

@@ -385,7 +385,7 @@ mod tests {
 
     /// Measurement errors that the model can inject, to show how sensitive the comparison is.
     #[derive(Clone, Copy, Default)]
-    struct InjectedErrors {
+    struct MeasurementErrors {
         heartbeat_takes_no_time: bool,
         refused_heartbeats_count: bool,
     }
@@ -395,7 +395,7 @@ mod tests {
         timeout_us: (u64, u64),
         latency_us: (u64, u64),
         unequal_logs: bool,
-        errors: InjectedErrors,
+        errors: MeasurementErrors,
         rng_state: u64,
         /// The pending `(time, recipient, term, event)` tuples, earliest last.
         events: Vec<(u64, usize, u64, Event)>,
@@ -406,7 +406,7 @@ mod tests {
         fn new(seed: u64, servers: usize, timeout_us: (u64, u64), latency_us: (u64, u64)) -> Self {
             let (rng_state, nodes) =
                 (seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1, vec![ModelServer::default(); servers]);
-            let (events, errors) = (Vec::new(), InjectedErrors::default());
+            let (events, errors) = (Vec::new(), MeasurementErrors::default());
             Self { servers, timeout_us, latency_us, unequal_logs: false, errors, rng_state, events, nodes }
         }
 
@@ -586,7 +586,7 @@ mod tests {
             if !unequal_logs {
                 settings.set(setting::LOGS.key, SettingValue::Choice(1, "equal"));
             }
-            let model_mean = |errors: InjectedErrors| {
+            let model_mean = |errors: MeasurementErrors| {
                 let trials = (1..=1_500).map(|seed| {
                     let model = Model::new(seed, servers, timeout_us, latency_us);
                     Model { unequal_logs, errors, ..model }.downtime()
@@ -594,11 +594,11 @@ mod tests {
                 mean_and_error(&trials.collect::<Vec<f64>>())
             };
             let lab_mean = run_trials(&downtime_series(&settings).unwrap()[0], 300);
-            let correct = model_mean(InjectedErrors::default());
+            let correct = model_mean(MeasurementErrors::default());
             println!("{servers} {timeout_us:?} {latency_us:?}: {lab_mean:?}, model {correct:?}");
             for errors in [
-                InjectedErrors { heartbeat_takes_no_time: true, ..InjectedErrors::default() },
-                InjectedErrors { refused_heartbeats_count: true, ..InjectedErrors::default() },
+                MeasurementErrors { heartbeat_takes_no_time: true, ..MeasurementErrors::default() },
+                MeasurementErrors { refused_heartbeats_count: true, ..MeasurementErrors::default() },
             ] {
                 let flawed = model_mean(errors);
                 println!("  with injected error: {flawed:?}, z = {:.1}", z_score(lab_mean, flawed));

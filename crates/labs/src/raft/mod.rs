@@ -33,7 +33,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::etcd::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
+    preview_spec: "raft:basic;r1;s1;servers=5;clients=1;think_us=100000-150000;@600000crash.n1;@1200000restart.n1;t16",
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
     ..strings::LAB
 };

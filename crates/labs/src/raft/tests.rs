@@ -1,6 +1,6 @@
 //! Tests of the Raft lab under random faults and on the stored counterexamples.
 
-mod reports;
+mod reported_bugs;
 
 use std::sync::Arc;
 

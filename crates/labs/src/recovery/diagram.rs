@@ -6,7 +6,7 @@ mod timelines;
 
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::recovery::{Bank, BankBranch, Message, OPENING_BALANCE, Order, Rule};
+use faultscope_protocol::recovery::{BankBranch, Message, OPENING_BALANCE, Order, RecoveryNode, Rule};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
 
 use super::diagram_history::Timelines;
@@ -143,7 +143,7 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         })
         .sum();
     let cash_held = |node: Node<'_>| match node.machine() {
-        Some(Bank::Client(client)) => client.cash,
+        Some(RecoveryNode::Client(client)) => client.cash,
         _ => node.durable().map_or(0, |stable| stable.cash),
     };
     // Cash is debited before the client has it, and a client keeps it even if the debit is rolled back.

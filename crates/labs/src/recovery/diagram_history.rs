@@ -6,7 +6,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_protocol::recovery::{Bank, BankBranch, Message};
+use faultscope_protocol::recovery::{BankBranch, Message, RecoveryNode};
 use faultscope_sim::{History, StepKind};
 
 use super::{Step, World, state};
@@ -235,7 +235,7 @@ impl Timelines {
     }
 }
 
-impl History<Bank> for Timelines {
+impl History<RecoveryNode> for Timelines {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         let Some(node) = step.node.filter(|id| !id.is_client()).and_then(|id| world.node(id)) else { return };
         if step.kind == StepKind::Crash {

@@ -15,19 +15,19 @@ mod tests;
 mod variants;
 
 use faultscope_framework::lab::Lab;
-use faultscope_protocol::recovery::Bank;
+use faultscope_protocol::recovery::RecoveryNode;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
-type World<'a> = TypedWorld<'a, Bank>;
-type Node<'a> = TypedNode<'a, Bank>;
-type Step<'a> = TypedStep<'a, Bank>;
+type World<'a> = TypedWorld<'a, RecoveryNode>;
+type Node<'a> = TypedNode<'a, RecoveryNode>;
+type Step<'a> = TypedStep<'a, RecoveryNode>;
 
 /// The recovery lab.
 pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
+    preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",
     ..strings::LAB
 };

@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::recovery::Bank;
+use faultscope_protocol::recovery::RecoveryNode;
 
 use super::state::{phase, storage};
 use super::strings::{self, branch_letter, dollars};
@@ -26,13 +26,13 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         ..NodeAppearance::default()
     };
     match node.machine() {
-        Some(Bank::Client(client)) if client.cash > 0 => {
+        Some(RecoveryNode::Client(client)) if client.cash > 0 => {
             appearance.remark = strings::AMOUNT_CASH.fill(lang, &[("amount", &dollars(client.cash))]);
         }
-        Some(Bank::Client(client)) if !client.queue.is_empty() => {
+        Some(RecoveryNode::Client(client)) if !client.queue.is_empty() => {
             appearance.remark = strings::WAITING.get(lang).to_owned();
         }
-        Some(Bank::Branch(branch)) => {
+        Some(RecoveryNode::Branch(branch)) => {
             appearance.role = dollars(branch.account.balance);
             let (outline, remark) = match phase(node, branch) {
                 "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),

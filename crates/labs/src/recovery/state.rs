@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::ConservedQuantity;
 use faultscope_protocol::recovery::{
-    Account, Bank, BankBranch, BranchStorage, CheckpointMethod, Client, Event,
+    Account, BankBranch, BranchStorage, CheckpointMethod, Client, Event, RecoveryNode,
 };
 use serde_json::{Map, Value, json};
 
@@ -11,8 +11,8 @@ use super::Node;
 /// Returns a branch's durable state, including writes still in progress.
 pub(super) fn storage(node: Node<'_>) -> Option<&BranchStorage> {
     match node.machine() {
-        Some(Bank::Branch(branch)) => Some(&branch.saved),
-        Some(Bank::Client(_)) => None,
+        Some(RecoveryNode::Branch(branch)) => Some(&branch.saved),
+        Some(RecoveryNode::Client(_)) => None,
         None => node.durable().map(|stable| &stable.saved).filter(|_| !node.id.is_client()),
     }
 }
@@ -20,7 +20,7 @@ pub(super) fn storage(node: Node<'_>) -> Option<&BranchStorage> {
 /// Returns the node's state if it is a running branch.
 pub(super) fn branch(node: Node<'_>) -> Option<&BankBranch> {
     match node.machine() {
-        Some(Bank::Branch(branch)) => Some(branch),
+        Some(RecoveryNode::Branch(branch)) => Some(branch),
         _ => None,
     }
 }
@@ -37,14 +37,14 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let mut state = Map::new();
     let mut put = |key: &str, value: Value| drop(state.insert(key.to_owned(), value));
     match node.machine() {
-        Some(Bank::Client(Client { orders, cash, queue })) => {
+        Some(RecoveryNode::Client(Client { orders, cash, queue })) => {
             put("role", json!("client"));
             put("cash", json!(cash));
             put("orders", json!(orders));
             put("queue", json!(queue.len() as u64));
             return state;
         }
-        Some(Bank::Branch(branch)) => {
+        Some(RecoveryNode::Branch(branch)) => {
             put("balance", json!(branch.account.balance));
             put("paid_out", json!(branch.account.paid_out));
             put("phase", json!(phase(node, branch)));

@@ -15,7 +15,7 @@ use faultscope_framework::lab::schema::{
 use faultscope_framework::lab::{
     Assumptions, ClusterSpec, ConservedQuantity, Correctness, SettingConstraint, Variant,
 };
-use faultscope_protocol::recovery::{Bank, CheckpointMethod, Message, Order, Params, Rule};
+use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, Params, RecoveryNode, Rule};
 use faultscope_sim::{Action, FaultKind, ParseCommandError, Property, TypedFactory};
 
 use super::diagram_history::Timelines;
@@ -23,7 +23,7 @@ use super::strings::{self, argument, command, command_name, setting, variant};
 use super::{Node, World, diagram, node_appearance, properties, state};
 
 /// The model of the rollback recovery protocol.
-pub(super) struct BankModel;
+pub(super) struct RecoveryModel;
 
 /// Every fault except the loss of durable state is tolerated.
 const ASSUMPTIONS: Assumptions = Assumptions {
@@ -51,30 +51,33 @@ pub(super) const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1
 /// n1 rolls back its transfers, but the receivers keep the money.
 pub(super) const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
 
-pub(super) const COORDINATED: VariantRow<BankModel> =
-    VariantRow { info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: BankModel };
+pub(super) const COORDINATED: VariantRow<RecoveryModel> = VariantRow {
+    info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[],
+    model: RecoveryModel,
+};
 
 pub(super) const ALL: &[&dyn Variant] = &[
     &COORDINATED,
     &VariantRow {
         info: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS),
         preset: &[(setting::METHOD.key, setting::Method::Markers.id())],
-        model: BankModel,
+        model: RecoveryModel,
     },
     &VariantRow {
         info: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS),
         preset: &[(setting::METHOD.key, setting::Method::Log.id())],
-        model: BankModel,
+        model: RecoveryModel,
     },
     &VariantRow {
         info: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
         preset: &[(DISABLED_RULES_KEY, "together")],
-        model: BankModel,
+        model: RecoveryModel,
     },
     &VariantRow {
         info: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
         preset: &[(DISABLED_RULES_KEY, "undo-orphans")],
-        model: BankModel,
+        model: RecoveryModel,
     },
 ];
 
@@ -111,13 +114,13 @@ fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -
     Order::Transfer { from: server(from), to: server(to), amount }
 }
 
-impl LabModel for BankModel {
-    type Machine = Bank;
+impl LabModel for RecoveryModel {
+    type Machine = RecoveryNode;
     type History = Timelines;
 
-    const FORMATTERS: Formatters<Bank> =
+    const FORMATTERS: Formatters<RecoveryNode> =
         Formatters::new(strings::message, strings::note, command, strings::reply);
-    const STATE: StateFn<Bank> = state::state;
+    const STATE: StateFn<RecoveryNode> = state::state;
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
@@ -136,7 +139,7 @@ impl LabModel for BankModel {
         settings
     }
 
-    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Bank> {
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<RecoveryNode> {
         let branches = settings.number(setting::BRANCHES) as u16;
         let params = Params {
             without: settings.disabled_rule_mask(),
@@ -204,8 +207,7 @@ impl LabModel for BankModel {
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
-        let is_free =
-            |node: &Node<'_>| matches!(node.machine(), Some(Bank::Client(client)) if client.queue.is_empty());
+        let is_free = |node: &Node<'_>| matches!(node.machine(), Some(RecoveryNode::Client(client)) if client.queue.is_empty());
         let client = world.clients().find(is_free).or_else(|| world.clients().next()).map(|node| node.id);
         let balance = |node: &Node<'_>| state::branch(*node).map_or(0, |branch| branch.account.balance);
         let from =

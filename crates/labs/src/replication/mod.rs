@@ -34,7 +34,7 @@ pub static LAB: Lab = Lab {
     ],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
+    preview_spec: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000;\
         @900000crash.n1;@2000000restart.n1",
     opening: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000",
     ..strings::LAB

@@ -3,7 +3,7 @@
 mod buckets;
 mod cluster;
 mod comparison;
-mod dial;
+mod hash_ring;
 mod panel;
 mod servers;
 #[cfg(test)]
@@ -35,7 +35,7 @@ pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagra
     if diagram.settings().choice(setting::COMPARE) == setting::Compare::ModN {
         return comparison::draw(&cluster, diagram, area);
     }
-    if area.width > (1.25 * area.height).max(dial::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
+    if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
         area = area.centered(1.2 * area.height + 360.0, area.height);
         panel::draw_beside(
             &cluster,
@@ -47,7 +47,7 @@ pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagra
         let height = (area.height - PREFERRED_DIAL_HEIGHT).min(150.0).max(panel::min_height_below(&cluster));
         panel::draw_below(&cluster, diagram, area.take_bottom(height));
     }
-    dial::draw(&cluster, diagram, area);
+    hash_ring::draw(&cluster, diagram, area);
 }
 
 /// Shows keys in the colour of the server that they are for. Membership messages and acknowledgements are

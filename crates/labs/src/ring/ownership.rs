@@ -17,7 +17,7 @@ use super::{Step, World, newest_view};
 /// The number of arcs above which the ring is sampled, since they would be thinner than two pixels.
 const MAX_ARCS: usize = 600;
 
-/// What the diagram remembers of a run.
+/// The history that the diagram records during a run.
 #[derive(Clone, Default)]
 pub(super) struct RingHistory {
     /// The latest membership change, or the current view if there was none or it was aborted.

@@ -11,7 +11,7 @@ use super::{Step, World, state};
 /// The number of orders kept.
 const MAX_ORDERS: usize = 32;
 
-/// What has happened to one order.
+/// The recorded progress of one order.
 #[derive(Clone, Debug)]
 pub(super) struct OrderRecord {
     pub(super) order: Order,

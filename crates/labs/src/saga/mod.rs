@@ -27,7 +27,7 @@ pub static LAB: Lab = Lab {
     variants: variants::ALL,
     experiments: &[&experiments::LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
-    miniature: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
+    preview_spec: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
     opening: "saga:orchestrated;r1;s1;clients=1;orders=1;rooms=1",
     ..strings::LAB
 };

@@ -44,13 +44,13 @@ const DIAGRAM_SAMPLES: u64 = 3;
 
 /// The changes that may be written to a golden file. Each level includes the previous ones.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
-enum Update {
+enum GoldenUpdateLevel {
     Nothing,
     Presentation,
     Behavior,
 }
 
-impl Update {
+impl GoldenUpdateLevel {
     fn from_env() -> Self {
         match std::env::var_os("UPDATE_GOLDEN") {
             None => Self::Nothing,
@@ -62,12 +62,12 @@ impl Update {
 }
 
 /// The digest columns of a golden file, each with the level required to change it.
-const COLUMNS: [(&str, Update); 5] = [
-    ("fingerprint", Update::Behavior),
-    ("English log", Update::Presentation),
-    ("Chinese log", Update::Presentation),
-    ("states", Update::Behavior),
-    ("diagrams", Update::Presentation),
+const COLUMNS: [(&str, GoldenUpdateLevel); 5] = [
+    ("fingerprint", GoldenUpdateLevel::Behavior),
+    ("English log", GoldenUpdateLevel::Presentation),
+    ("Chinese log", GoldenUpdateLevel::Presentation),
+    ("states", GoldenUpdateLevel::Behavior),
+    ("diagrams", GoldenUpdateLevel::Presentation),
 ];
 
 fn golden_dir() -> PathBuf {
@@ -131,7 +131,7 @@ fn compute_digests(spec: &str) -> Result<[String; 5], String> {
 }
 
 /// Replays every line of a golden file and returns the up-to-date lines, or the changes that `update` forbids.
-fn replay_stored(stored: &str, update: Update) -> Result<String, String> {
+fn replay_stored(stored: &str, update: GoldenUpdateLevel) -> Result<String, String> {
     let (mut current, mut changes) = (String::new(), Vec::new());
     let mut specs = BTreeSet::new();
     for line in stored.lines() {
@@ -154,7 +154,7 @@ fn replay_stored(stored: &str, update: Update) -> Result<String, String> {
 }
 
 fn runs_are_unchanged(lab: &'static Lab) {
-    let (update, path) = (Update::from_env(), golden_dir().join(format!("{}.txt", lab.id)));
+    let (update, path) = (GoldenUpdateLevel::from_env(), golden_dir().join(format!("{}.txt", lab.id)));
     let stored = if path.exists() {
         fs::read_to_string(&path).expect("the golden file should be readable")
     } else {
@@ -168,14 +168,17 @@ fn runs_are_unchanged(lab: &'static Lab) {
         if stored.contains(&format!(" {name};")) {
             continue;
         }
-        assert!(update != Update::Nothing, "{name} has no golden run; add some with UPDATE_GOLDEN=1");
+        assert!(
+            update != GoldenUpdateLevel::Nothing,
+            "{name} has no golden run; add some with UPDATE_GOLDEN=1"
+        );
         for seed in SEEDS {
             let spec = trial(lab, variant, seed, UNTIL_US).spec().to_string();
             let digests = compute_digests(&spec).expect("the generated run should open");
             current += &format!("{} {spec}\n", digests.join(" "));
         }
     }
-    if update != Update::Nothing {
+    if update != GoldenUpdateLevel::Nothing {
         fs::write(path, current).expect("the golden file should be writable");
     }
 }
@@ -193,19 +196,19 @@ fn bad_lines_are_rejected() {
     let spec = "raft:basic;r1;s1;servers=3;clients=0";
     let digests = compute_digests(spec).expect("the run spec should open");
     let line = format!("{} {spec}\n", digests.join(" "));
-    assert_eq!(replay_stored(&line, Update::Nothing).as_ref(), Ok(&line));
+    assert_eq!(replay_stored(&line, GoldenUpdateLevel::Nothing).as_ref(), Ok(&line));
     for (stored, problem) in [
         (line.repeat(2), "duplicate"),
         (line.replace("basic", "deleted"), "cannot open"),
         (spec.to_owned(), "malformed"),
     ] {
-        assert!(replay_stored(&stored, Update::Behavior).expect_err(problem).starts_with(problem));
+        assert!(replay_stored(&stored, GoldenUpdateLevel::Behavior).expect_err(problem).starts_with(problem));
     }
     for (digest, is_behavior) in digests.iter().zip([true, false, false, true, false]) {
         let stale = line.replace(digest, "0");
-        assert!(replay_stored(&stale, Update::Nothing).is_err());
-        assert_eq!(replay_stored(&stale, Update::Presentation).is_err(), is_behavior);
-        assert_eq!(replay_stored(&stale, Update::Behavior).as_ref(), Ok(&line));
+        assert!(replay_stored(&stale, GoldenUpdateLevel::Nothing).is_err());
+        assert_eq!(replay_stored(&stale, GoldenUpdateLevel::Presentation).is_err(), is_behavior);
+        assert_eq!(replay_stored(&stale, GoldenUpdateLevel::Behavior).as_ref(), Ok(&line));
     }
 }
 

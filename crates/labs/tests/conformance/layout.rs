@@ -349,7 +349,7 @@ fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
 /// Node positions are stored in the link and take part in undo.
 fn node_positions_survive_links_and_undo(lab: &'static Lab) {
     let mut session =
-        faultscope_labs::open(lab.miniature).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
+        faultscope_labs::open(lab.preview_spec).unwrap_or_else(|error| panic!("{}: {error:?}", lab.id));
     let first = session.world().nodes().map(|node| node.id).next().expect("the run should have a node");
     let original = session.spec();
     session.set_node_positions(vec![(first, 100, 200)], false);

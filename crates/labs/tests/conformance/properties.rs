@@ -8,7 +8,7 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::analysis::{challenge, verdict};
+use faultscope_framework::analysis::{counterexample_lessons, verdict};
 use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingValue;
@@ -284,7 +284,7 @@ fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
 fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
     let mut count = 0;
     for variant in variants(lab) {
-        let Some(spec) = challenge::run_before_violation(lab, variant) else { continue };
+        let Some(spec) = counterexample_lessons::run_before_violation(lab, variant) else { continue };
         let session = faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         // The web app's default bounds.
         let bounds = Bounds { crashes: Some(1), timers: Some(6), ..Bounds::default() };
@@ -307,9 +307,9 @@ fn search_finds_violations_of_naive_variants(lab: &'static Lab) {
 fn generated_challenge_lessons_pass(lab: &'static Lab) {
     let mut failures = Vec::new();
     for variant in variants(lab) {
-        for source in challenge::sources(variant) {
+        for source in counterexample_lessons::sources(variant) {
             let name = format!("{}, {}", qualified_name(lab, variant), source.id);
-            let text = challenge::lesson_text(lab, variant, source)
+            let text = counterexample_lessons::lesson_text(lab, variant, source)
                 .unwrap_or_else(|| panic!("{name}: no violation found"));
             let verified = Lesson::parse(&text).and_then(|lesson| Player::verify(lab, &lesson));
             failures.extend(verified.err().map(|error| format!("{name}: {error}\n{text}")));

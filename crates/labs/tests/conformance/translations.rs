@@ -61,7 +61,7 @@ fn labs_and_variants_are_translated(lab: &'static Lab) {
         variant.setting_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
         variant.command_constraints().iter().for_each(|rule| assert_translated(rule.description, &name));
         let preview =
-            faultscope_labs::open(lab.miniature).unwrap_or_else(|error| panic!("{name}: {error:?}"));
+            faultscope_labs::open(lab.preview_spec).unwrap_or_else(|error| panic!("{name}: {error:?}"));
         assert_eq!(preview.lab().id, lab.id);
     }
 }

@@ -6,8 +6,8 @@ use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::LABS;
 use faultscope_sim::{
-    Action, Asymmetry, Bounds, DiskModel, KeyedRandom, Search, SearchVerdict, StopCondition, Symmetry,
-    count_symmetry_classes,
+    Action, Bounds, DiskModel, KeyedRandom, Search, SearchVerdict, StopCondition, Symmetry,
+    SymmetryOffReason, count_symmetry_classes,
 };
 
 use crate::models::{RAFT, RING, TWO_PHASE, TWO_PHASE_ORDERED};
@@ -54,7 +54,7 @@ fn assert_same_verdicts(spec: &str, bounds: &Bounds, percent: u64) {
     let (reduced, full) = (with.progress(), without.progress());
     println!("{spec}: {} of {} states, {:?}", reduced.unique, full.unique, with.symmetry());
     assert!(matches!(with.symmetry(), Symmetry::On { .. }));
-    assert_eq!(without.symmetry(), Symmetry::Off(Asymmetry::Disabled));
+    assert_eq!(without.symmetry(), Symmetry::Off(SymmetryOffReason::Disabled));
     assert_eq!((with.is_exhausted(), with.limits()), (without.is_exhausted(), without.limits()));
     for (one, other) in reduced_results.iter().zip(&full_results) {
         println!("  {}: {:?}", one.id, one.verdict);
@@ -273,17 +273,17 @@ fn all_symmetric_labs_are_covered() {
 fn asymmetric_runs_report_why_reduction_is_off() {
     let symmetry_of =
         |spec: &str| explore(spec, &Bounds { depth: Some(1), ..exhaustive_bounds() }, true).0.symmetry();
-    assert_eq!(symmetry_of(RING), Symmetry::Off(Asymmetry::Undeclared));
-    assert_eq!(symmetry_of(TWO_PHASE_ORDERED), Symmetry::Off(Asymmetry::FifoLinks));
-    assert_eq!(symmetry_of(&format!("{RAFT};@0+3cut.n1")), Symmetry::Off(Asymmetry::NodeOverrides));
+    assert_eq!(symmetry_of(RING), Symmetry::Off(SymmetryOffReason::Undeclared));
+    assert_eq!(symmetry_of(TWO_PHASE_ORDERED), Symmetry::Off(SymmetryOffReason::FifoLinks));
+    assert_eq!(symmetry_of(&format!("{RAFT};@0+3cut.n1")), Symmetry::Off(SymmetryOffReason::NodeOverrides));
     assert_eq!(
         symmetry_of(&RAFT.replace("servers=3", "servers=7")),
-        Symmetry::Off(Asymmetry::TooManyPermutations)
+        Symmetry::Off(SymmetryOffReason::TooManyPermutations)
     );
     assert_eq!(
         symmetry_of(&RAFT.replace("clients=0", "clients=0;zones=2")),
-        Symmetry::Off(Asymmetry::DifferentRoles)
+        Symmetry::Off(SymmetryOffReason::DifferentRoles)
     );
-    assert_eq!(symmetry_of(COMMIT_LOAD), Symmetry::Off(Asymmetry::PendingWorkload));
+    assert_eq!(symmetry_of(COMMIT_LOAD), Symmetry::Off(SymmetryOffReason::PendingWorkload));
     assert_eq!(symmetry_of(RAFT), Symmetry::On { permutations: 6 });
 }

@@ -7,8 +7,8 @@ use serde::Serialize;
 use super::breaker::{Breaker, BreakerPosition};
 use super::message::{Message, Reply, Status, Timer};
 use super::note::Note;
-use super::selection::{Backend, FULL_WARMTH, pick};
-use super::{Balance, Fx, HealthChecking, Params, Rule, Stable, start_incarnation};
+use super::selection::{Backend, SLOW_START_DONE_TENTHS, pick};
+use super::{Balance, HealthChecking, NodeEffects, Params, Rule, Stable, start_incarnation};
 
 /// The number of concurrent retries that is allowed regardless of load (Envoy's `min_retry_concurrency`).
 const MIN_CONCURRENT_RETRIES: usize = 3;
@@ -58,7 +58,7 @@ pub struct Balancer {
 }
 
 impl Balancer {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let last_number = start_incarnation(stable, fx);
         let params = fx.params();
         let weight = |index: usize| if index == 0 { params.first_weight } else { 1 };
@@ -92,7 +92,7 @@ impl Balancer {
         balancer
     }
 
-    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Server(number)) => {
@@ -122,7 +122,7 @@ impl Balancer {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             // A standby does not receive traffic sent to the virtual address.
             Message::Request { number, is_slow } if self.is_active => {
@@ -161,7 +161,7 @@ impl Balancer {
     // Request forwarding.
 
     /// Forwards a request to a server, or rejects it if none is available or the circuit breaker is open.
-    fn dispatch(&mut self, mut call: PendingRequest, fx: &mut Fx<'_>) {
+    fn dispatch(&mut self, mut call: PendingRequest, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let is_guarded = call.servers.is_empty() || params.breaker == Some(BreakerPosition::InsideRetries);
         if self.breaker.is_open && is_guarded {
@@ -207,7 +207,7 @@ impl Balancer {
         self.calls.insert(number, call);
     }
 
-    fn on_response(&mut self, number: u64, status: Status, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, number: u64, status: Status, fx: &mut NodeEffects<'_>) {
         if !self.calls.contains_key(&number) {
             return;
         }
@@ -223,13 +223,13 @@ impl Balancer {
     }
 
     /// Sends the final outcome of a request that the circuit breaker let through.
-    fn respond(&mut self, call: &PendingRequest, status: Status, fx: &mut Fx<'_>) {
+    fn respond(&mut self, call: &PendingRequest, status: Status, fx: &mut NodeEffects<'_>) {
         self.record_for_breaker(BreakerPosition::OutsideRetries, status, fx);
         fx.send(call.client, Message::Response { number: call.number, status });
     }
 
     /// Records an outcome if the circuit breaker is at `position`. A server's own error is not a network error.
-    fn record_for_breaker(&mut self, position: BreakerPosition, status: Status, fx: &mut Fx<'_>) {
+    fn record_for_breaker(&mut self, position: BreakerPosition, status: Status, fx: &mut NodeEffects<'_>) {
         let has_failed = matches!(status, Status::Unavailable | Status::Timeout);
         if fx.params().breaker == Some(position) && self.breaker.record(has_failed) {
             fx.note(Note::BreakerOpened { failures: self.breaker.failures(), samples: self.breaker.samples });
@@ -251,7 +251,7 @@ impl Balancer {
     ///
     /// An accepted request may have been executed, so it is not retried if retries are restricted to
     /// connection failures.
-    fn retry_or_fail(&mut self, number: u64, status: Status, fx: &mut Fx<'_>) {
+    fn retry_or_fail(&mut self, number: u64, status: Status, fx: &mut NodeEffects<'_>) {
         let decrement_load = status != Status::Timeout || fx.params().is_enabled(Rule::CountOut);
         let Some(call) = self.remove_pending(number, decrement_load) else { return };
         self.record_request_outcome(call.servers.last().copied(), false, fx);
@@ -277,7 +277,7 @@ impl Balancer {
 
     /// Records a request's outcome for passive checks. Too many consecutive failures eject the server
     /// temporarily.
-    fn record_request_outcome(&mut self, server: Option<NodeId>, succeeded: bool, fx: &mut Fx<'_>) {
+    fn record_request_outcome(&mut self, server: Option<NodeId>, succeeded: bool, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         // As in nginx, `max_fails` is ignored when there is only one server.
         if !matches!(params.checks, HealthChecking::Passive | HealthChecking::Both)
@@ -302,7 +302,7 @@ impl Balancer {
         }
     }
 
-    fn send_health_check(&mut self, id: NodeId, fx: &mut Fx<'_>) {
+    fn send_health_check(&mut self, id: NodeId, fx: &mut NodeEffects<'_>) {
         self.last_number += 1;
         let number = self.last_number;
         let Some(backend) = self.backend_mut(id) else { return };
@@ -316,7 +316,7 @@ impl Balancer {
     ///
     /// The next check starts one interval after this one ends, so a silent server takes longer to detect than
     /// one that refuses.
-    fn on_check_result(&mut self, id: NodeId, succeeded: bool, fx: &mut Fx<'_>) {
+    fn on_check_result(&mut self, id: NodeId, succeeded: bool, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         fx.cancel_timer(Timer::CheckTimeout(id));
         fx.set_timer(Timer::Check(id), params.check_us);
@@ -336,7 +336,7 @@ impl Balancer {
         }
     }
 
-    fn set_health(&mut self, id: NodeId, is_up: bool, fx: &mut Fx<'_>) {
+    fn set_health(&mut self, id: NodeId, is_up: bool, fx: &mut NodeEffects<'_>) {
         if is_up {
             fx.note(Note::MarkedUp { server: id });
         } else if fx.params().is_enabled(Rule::MarkDown) {
@@ -348,26 +348,26 @@ impl Balancer {
     }
 
     /// Updates a backend and begins slow start if it becomes available.
-    fn update_backend(&mut self, id: NodeId, fx: &mut Fx<'_>, update: impl FnOnce(&mut Backend)) {
+    fn update_backend(&mut self, id: NodeId, fx: &mut NodeEffects<'_>, update: impl FnOnce(&mut Backend)) {
         let slow_start_us = fx.params().slow_start_us;
         let Some(backend) = self.backend_mut(id) else { return };
         let was_available = backend.is_available();
         update(backend);
         if backend.is_available() && !was_available && slow_start_us > 0 {
-            backend.warmth = 0;
+            backend.slow_start_tenths = 0;
             self.advance_slow_start(id, fx);
         }
     }
 
-    fn advance_slow_start(&mut self, id: NodeId, fx: &mut Fx<'_>) {
+    fn advance_slow_start(&mut self, id: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(backend) = self.backend_mut(id) else { return };
-        backend.warmth = (backend.warmth + 1).min(FULL_WARMTH);
-        if backend.warmth < FULL_WARMTH {
-            fx.set_timer(Timer::Warm(id), fx.params().slow_start_us / u64::from(FULL_WARMTH - 1));
+        backend.slow_start_tenths = (backend.slow_start_tenths + 1).min(SLOW_START_DONE_TENTHS);
+        if backend.slow_start_tenths < SLOW_START_DONE_TENTHS {
+            fx.set_timer(Timer::Warm(id), fx.params().slow_start_us / u64::from(SLOW_START_DONE_TENTHS - 1));
         }
     }
 
-    fn send_fetch(&mut self, fx: &mut Fx<'_>) {
+    fn send_fetch(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(registry) = fx.params().registry() else { return };
         self.last_number += 1;
         self.fetch = self.last_number;
@@ -376,7 +376,7 @@ impl Balancer {
     }
 
     /// Marks servers up or down to match the registry's list.
-    fn on_server_list(&mut self, servers: &[NodeId], fx: &mut Fx<'_>) {
+    fn on_server_list(&mut self, servers: &[NodeId], fx: &mut NodeEffects<'_>) {
         let changed =
             self.backends.iter().map(|backend| (backend.id, servers.contains(&backend.id), backend.is_up));
         let changed: Vec<_> = changed.filter(|(_, is_listed, is_up)| is_listed != is_up).collect();
@@ -389,7 +389,7 @@ impl Balancer {
 
     /// Advertises the address to the peer and all clients if active; otherwise resets the takeover timer
     /// (VRRP).
-    fn advertise_or_stand_by(&self, fx: &mut Fx<'_>) {
+    fn advertise_or_stand_by(&self, fx: &mut NodeEffects<'_>) {
         let Params { balancers, advertise_us, .. } = *fx.params();
         if balancers < 2 {
             return;

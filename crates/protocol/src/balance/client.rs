@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Status, Timer};
 use super::note::Note;
-use super::{Balance, Fx, Stable, sample_duration_us, start_incarnation};
+use super::{Balance, NodeEffects, Stable, sample_duration_us, start_incarnation};
 
 /// The delay before a rejected user sends another request.
 const USER_BACKOFF_US: u64 = 100_000;
@@ -44,13 +44,13 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let last_number = start_incarnation(stable, fx);
         let address = NodeId::server(1);
         Self { address, last_number, open: VecMap::new(), users: 0, rate: 0, ok: 0, failed: 0 }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Response { number, status }, .. } => {
                 self.complete_request(number, status, fx);
@@ -64,7 +64,7 @@ impl Client {
         }
     }
 
-    fn on_command(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, op: u64, command: Command, fx: &mut NodeEffects<'_>) {
         match command {
             Command::Get { is_slow } => return self.send_request(RequestOrigin::Command(op), is_slow, fx),
             Command::Users { count } => {
@@ -81,7 +81,7 @@ impl Client {
         fx.reply(op, Reply::Set);
     }
 
-    fn send_request(&mut self, origin: RequestOrigin, is_slow: bool, fx: &mut Fx<'_>) {
+    fn send_request(&mut self, origin: RequestOrigin, is_slow: bool, fx: &mut NodeEffects<'_>) {
         self.last_number += 1;
         self.open.insert(self.last_number, origin);
         fx.send(self.address, Message::Request { number: self.last_number, is_slow });
@@ -89,12 +89,12 @@ impl Client {
     }
 
     /// Sends a request for every idle user.
-    fn send_user_requests(&mut self, fx: &mut Fx<'_>) {
+    fn send_user_requests(&mut self, fx: &mut NodeEffects<'_>) {
         let waiting = self.open.values().filter(|&&origin| origin == RequestOrigin::User).count() as u32;
         (waiting..self.users).for_each(|_| self.send_request(RequestOrigin::User, false, fx));
     }
 
-    fn on_arrival(&mut self, fx: &mut Fx<'_>) {
+    fn on_arrival(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(interval_us) = 1_000_000_u64.checked_div(u64::from(self.rate)) else { return };
         self.send_request(RequestOrigin::Rate, false, fx);
         let after_us = sample_duration_us("arrival", interval_us, fx);
@@ -102,7 +102,7 @@ impl Client {
     }
 
     /// Completes a request. Late and duplicate responses are ignored.
-    fn complete_request(&mut self, number: u64, status: Status, fx: &mut Fx<'_>) {
+    fn complete_request(&mut self, number: u64, status: Status, fx: &mut NodeEffects<'_>) {
         let Some(origin) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Patience(number));
         *(if status == Status::Ok { &mut self.ok } else { &mut self.failed }) += 1;

@@ -31,7 +31,7 @@ use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Status, Timer};
 pub use note::Note;
 pub use registry::Registry;
-pub use selection::{Backend, FULL_WARMTH, pick};
+pub use selection::{Backend, SLOW_START_DONE_TENTHS, pick};
 use serde::Serialize;
 pub use server::{Job, Server};
 
@@ -243,7 +243,7 @@ const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 /// Increments the boot counter and returns the base of this incarnation's request numbers.
 ///
 /// The write is lazy because reusing a number does no more harm than a late response.
-fn start_incarnation(stable: Stable, fx: &mut Fx<'_>) -> u64 {
+fn start_incarnation(stable: Stable, fx: &mut NodeEffects<'_>) -> u64 {
     fx.persist_lazily(Stable { boot_count: stable.boot_count.saturating_add(1) });
     u64::from(stable.boot_count) * REQUEST_NUMBERS_PER_BOOT
 }
@@ -262,7 +262,7 @@ pub enum Balance {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Balance>;
+type NodeEffects<'a> = Effects<'a, Balance>;
 
 impl Protocol for Balance {
     type Message = Message;
@@ -273,7 +273,7 @@ impl Protocol for Balance {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(stable, fx)),
             BALANCER => Self::Balancer(Balancer::boot(stable, fx)),
@@ -282,7 +282,7 @@ impl Protocol for Balance {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Balancer(balancer) => balancer.handle(input, fx),
             Self::Server(server) => server.handle(input, fx),
@@ -296,7 +296,7 @@ impl Protocol for Balance {
 ///
 /// Uses von Neumann's method (1951), which needs only comparisons: the first sample of a descending sequence
 /// is accepted if the sequence has odd length.
-fn sample_duration_us(label: &'static str, mean_us: u64, fx: &mut Fx<'_>) -> u64 {
+fn sample_duration_us(label: &'static str, mean_us: u64, fx: &mut NodeEffects<'_>) -> u64 {
     if !fx.params().is_exponential || mean_us == 0 {
         return mean_us;
     }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Balance, Fx, Rule};
+use super::{Balance, NodeEffects, Rule};
 
 /// The registry's state. It is volatile and is rebuilt from lease renewals after a restart.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -18,12 +18,12 @@ pub struct Registry {
 }
 
 impl Registry {
-    pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Complete, fx.params().lease_us);
         Self { servers: VecSet::new(), is_complete: !fx.params().is_enabled(Rule::SelfPreservation) }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Renew } => {
                 self.servers.insert(from);
@@ -47,7 +47,7 @@ impl Registry {
         }
     }
 
-    fn expire(&mut self, server: NodeId, fx: &mut Fx<'_>) {
+    fn expire(&mut self, server: NodeId, fx: &mut NodeEffects<'_>) {
         self.servers.remove(&server);
         fx.note(Note::LeaseOver { server });
     }

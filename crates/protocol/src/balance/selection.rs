@@ -5,8 +5,8 @@ use serde::Serialize;
 
 use super::Algorithm;
 
-/// The `warmth` of a server that has completed slow start.
-pub const FULL_WARMTH: u32 = 10;
+/// The `slow_start_tenths` of a server that has completed slow start.
+pub const SLOW_START_DONE_TENTHS: u32 = 10;
 
 /// A balancer's view of one server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -25,7 +25,8 @@ pub struct Backend {
     /// The configured weight.
     pub weight: u32,
     /// The fraction of the weight in effect, in tenths. Reduced during slow start.
-    pub warmth: u32,
+    #[serde(rename = "warmth")]
+    pub slow_start_tenths: u32,
     /// The accumulated credit in smooth weighted round robin.
     pub credit: i64,
     /// The number of the outstanding health check, if any.
@@ -48,7 +49,7 @@ impl Backend {
             open: 0,
             total_requests: 0,
             weight,
-            warmth: FULL_WARMTH,
+            slow_start_tenths: SLOW_START_DONE_TENTHS,
             credit: 0,
             check: None,
             was_seen: false,
@@ -63,7 +64,7 @@ impl Backend {
     }
 
     const fn effective_weight(&self) -> u32 {
-        self.weight * self.warmth
+        self.weight * self.slow_start_tenths
     }
 
     /// Compares the weighted loads after one more request. An idle server has load zero regardless of its

@@ -6,7 +6,7 @@ use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Status, Timer};
-use super::{Balance, Fx, Params, sample_duration_us};
+use super::{Balance, NodeEffects, Params, sample_duration_us};
 
 /// The service time of an error response.
 const ERROR_SERVICE_US: u64 = 1_000;
@@ -36,12 +36,12 @@ pub struct Server {
 }
 
 impl Server {
-    pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(fx: &mut NodeEffects<'_>) -> Self {
         renew_lease(fx);
         Self::default()
     }
 
-    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Balance>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Request { number, is_slow } } => {
                 self.on_request(Job { from, number, is_slow }, fx);
@@ -78,7 +78,7 @@ impl Server {
     }
 
     /// Ends a hang by restarting the interrupted requests and filling idle workers from the queue.
-    fn resume(&mut self, fx: &mut Fx<'_>) {
+    fn resume(&mut self, fx: &mut NodeEffects<'_>) {
         if !std::mem::take(&mut self.hangs) {
             return;
         }
@@ -91,7 +91,7 @@ impl Server {
         }
     }
 
-    fn on_request(&mut self, job: Job, fx: &mut Fx<'_>) {
+    fn on_request(&mut self, job: Job, fx: &mut NodeEffects<'_>) {
         if self.working.contains(&job) || self.queue.contains(&job) {
             return;
         }
@@ -110,7 +110,7 @@ impl Server {
         }
     }
 
-    fn start_job(&mut self, job: Job, fx: &mut Fx<'_>) {
+    fn start_job(&mut self, job: Job, fx: &mut NodeEffects<'_>) {
         let after_us = match () {
             () if self.fails => ERROR_SERVICE_US,
             () if job.is_slow => fx.params().slow_us,
@@ -120,7 +120,7 @@ impl Server {
         fx.set_timer(Timer::Work(job.from, job.number), after_us);
     }
 
-    fn finish_job(&mut self, from: NodeId, number: u64, fx: &mut Fx<'_>) {
+    fn finish_job(&mut self, from: NodeId, number: u64, fx: &mut NodeEffects<'_>) {
         self.working.retain(|job| (job.from, job.number) != (from, number));
         let status = if self.fails { Status::Error } else { Status::Ok };
         fx.send(from, Message::Response { number, status });
@@ -133,7 +133,7 @@ impl Server {
 }
 
 /// Renews the lease three times per period, so that it survives one lost message.
-fn renew_lease(fx: &mut Fx<'_>) {
+fn renew_lease(fx: &mut NodeEffects<'_>) {
     if let Some(registry) = fx.params().registry() {
         fx.send(registry, Message::Renew);
         fx.set_timer(Timer::Renew, fx.params().lease_us / 3);

@@ -5,10 +5,12 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{BadTransfer, Command, Decision, Message, Reply, Timer, TransactionId, TransferPart};
+use super::message::{
+    Command, Decision, Message, Reply, Timer, TransactionId, TransferPart, TransferRejectReason,
+};
 use super::note::Note;
 use super::stable_storage::{ClientDisk, Stable};
-use super::{BeginsAt, Fx, coordinator_id, participant_ids};
+use super::{BeginRecipient, NodeEffects, coordinator_id, participant_ids};
 
 /// Serial numbers reserved per disk write. A crash skips at most this many.
 const SERIALS_PER_WRITE: u32 = 100;
@@ -40,7 +42,7 @@ pub struct OpenTransfer {
 }
 
 impl Client {
-    pub(super) fn boot(mut disk: ClientDisk, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(mut disk: ClientDisk, fx: &mut NodeEffects<'_>) -> Self {
         let next_serial = disk.serials_reserved.saturating_add(1);
         disk.coordinator_incarnation = disk.coordinator_incarnation.max(1);
         let mut client = Self { disk, next_serial, open: VecMap::new() };
@@ -48,7 +50,7 @@ impl Client {
         client
     }
 
-    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Outcome { transaction, decision, incarnation }, .. } => {
                 self.on_outcome(transaction, decision, incarnation, fx);
@@ -61,12 +63,12 @@ impl Client {
         }
     }
 
-    fn on_transfer(&mut self, op: u64, parts: Vec<TransferPart>, fx: &mut Fx<'_>) {
+    fn on_transfer(&mut self, op: u64, parts: Vec<TransferPart>, fx: &mut NodeEffects<'_>) {
         if let Err(error) = validate_parts(&parts, participant_ids(fx.node_config())) {
             return fx.reply(op, Reply::Malformed(error));
         }
         let Some(transaction) = self.allocate_id(fx) else {
-            return fx.reply(op, Reply::Malformed(BadTransfer::NoSerialLeft));
+            return fx.reply(op, Reply::Malformed(TransferRejectReason::NoSerialLeft));
         };
         let incarnation = self.disk.coordinator_incarnation;
         let open = OpenTransfer { op, transaction, incarnation, parts, attempts: 0 };
@@ -79,7 +81,7 @@ impl Client {
         transaction: TransactionId,
         decision: Decision,
         incarnation: u32,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if incarnation > self.disk.coordinator_incarnation {
             self.disk.coordinator_incarnation = incarnation;
@@ -92,7 +94,7 @@ impl Client {
         self.close(transaction, reply, fx);
     }
 
-    fn on_begin_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_begin_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let attempts = self.open.get(&transaction.serial).map_or(0, |open| open.attempts);
         if attempts < fx.params().begin_attempts {
             self.send_begin(transaction, fx);
@@ -102,14 +104,14 @@ impl Client {
         }
     }
 
-    fn send_begin(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn send_begin(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let open_from = self.open.keys().next().copied().unwrap_or(self.next_serial);
         let Some(open) = self.open.get_mut(&transaction.serial) else { return };
         open.attempts = open.attempts.saturating_add(1);
         let (incarnation, parts) = (open.incarnation, open.parts.clone());
         let target = match fx.params().begins_at {
-            BeginsAt::Coordinator => coordinator_id(fx.node_config()),
-            BeginsAt::Participant => parts.first().map(|part| part.participant),
+            BeginRecipient::Coordinator => coordinator_id(fx.node_config()),
+            BeginRecipient::Participant => parts.first().map(|part| part.participant),
         };
         let Some(target) = target else { return };
         fx.send(target, Message::Begin { transaction, incarnation, open_from, parts });
@@ -117,7 +119,7 @@ impl Client {
     }
 
     /// Replies to the transfer's command. Later calls for the same transaction do nothing.
-    fn close(&mut self, transaction: TransactionId, reply: Reply, fx: &mut Fx<'_>) {
+    fn close(&mut self, transaction: TransactionId, reply: Reply, fx: &mut NodeEffects<'_>) {
         if transaction.client != fx.id() {
             return;
         }
@@ -127,7 +129,7 @@ impl Client {
         }
     }
 
-    fn allocate_id(&mut self, fx: &mut Fx<'_>) -> Option<TransactionId> {
+    fn allocate_id(&mut self, fx: &mut NodeEffects<'_>) -> Option<TransactionId> {
         let serial = self.next_serial;
         self.next_serial = serial.checked_add(1)?;
         if serial > self.disk.serials_reserved {
@@ -137,23 +139,23 @@ impl Client {
     }
 
     /// Reserves a batch of serial numbers. The write is forced so that none is reused after a crash.
-    fn reserve_serials(&mut self, fx: &mut Fx<'_>) {
+    fn reserve_serials(&mut self, fx: &mut NodeEffects<'_>) {
         self.disk.serials_reserved = self.disk.serials_reserved.saturating_add(SERIALS_PER_WRITE);
         fx.persist_forced(Stable::Client(self.disk.clone()));
     }
 }
 
-fn validate_parts(parts: &[TransferPart], participants: &[NodeId]) -> Result<(), BadTransfer> {
+fn validate_parts(parts: &[TransferPart], participants: &[NodeId]) -> Result<(), TransferRejectReason> {
     if parts.is_empty() {
-        return Err(BadTransfer::Empty);
+        return Err(TransferRejectReason::Empty);
     }
     if !parts.iter().all(|part| participants.contains(&part.participant)) {
-        return Err(BadTransfer::UnknownParticipant);
+        return Err(TransferRejectReason::UnknownParticipant);
     }
     let mut accounts = VecSet::new();
     if !parts.iter().all(|part| accounts.insert((part.participant, part.account))) {
-        return Err(BadTransfer::AccountTwice);
+        return Err(TransferRejectReason::AccountTwice);
     }
     let sum: i128 = parts.iter().map(|part| i128::from(part.amount)).sum();
-    if sum == 0 { Ok(()) } else { Err(BadTransfer::NotBalanced) }
+    if sum == 0 { Ok(()) } else { Err(TransferRejectReason::NotBalanced) }
 }

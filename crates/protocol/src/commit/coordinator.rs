@@ -11,7 +11,7 @@ use super::participant::{State, shares_participant_list};
 use super::paxos::{AcceptorSlot, ProposerState};
 use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
 use super::termination::{InquiryResponse, commit_message};
-use super::{BeginsAt, COORDINATOR, Fx, Rule, Variant, count_u32, participant_ids};
+use super::{BeginRecipient, COORDINATOR, NodeEffects, Rule, Variant, count_u32, participant_ids};
 
 /// The state of the coordinator, or of any acceptor in Paxos Commit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -128,7 +128,7 @@ impl CoordinatorTransaction {
 }
 
 impl Coordinator {
-    pub(super) fn boot(mut disk: CoordinatorDisk, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(mut disk: CoordinatorDisk, fx: &mut NodeEffects<'_>) -> Self {
         disk.incarnation = disk.incarnation.saturating_add(1);
         let mut coordinator = Self {
             transactions: replay_log(&disk),
@@ -146,7 +146,7 @@ impl Coordinator {
         coordinator
     }
 
-    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Votes(transaction)) => self.on_vote_timeout(transaction, fx),
@@ -157,7 +157,7 @@ impl Coordinator {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Begin { transaction, incarnation, open_from, parts } => {
                 let is_participant = parts.iter().any(|part| part.participant == from);
@@ -195,7 +195,7 @@ impl Coordinator {
         incarnation: u32,
         open_from: u32,
         parts: &[TransferPart],
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         self.advance_low_water_mark(transaction.client, open_from);
         if transaction.serial < self.open_from(transaction.client) {
@@ -224,7 +224,13 @@ impl Coordinator {
     }
 
     /// Requests votes. A participant that forwarded BEGIN has already voted and is skipped.
-    fn begin(&mut self, from: NodeId, transaction: TransactionId, parts: &[TransferPart], fx: &mut Fx<'_>) {
+    fn begin(
+        &mut self,
+        from: NodeId,
+        transaction: TransactionId,
+        parts: &[TransferPart],
+        fx: &mut NodeEffects<'_>,
+    ) {
         if !fx.params().is_enabled(Rule::Begin) {
             return;
         }
@@ -266,7 +272,7 @@ impl Coordinator {
         }
     }
 
-    fn on_yes(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_yes(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         match self.transactions.get_mut(&transaction) {
             Some(txn) if txn.phase == Phase::Collecting => {
                 if let Some(vote) = txn.votes.get_mut(&from) {
@@ -285,7 +291,7 @@ impl Coordinator {
         }
     }
 
-    fn on_no(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_no(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::Collecting {
             return;
@@ -298,7 +304,7 @@ impl Coordinator {
         }
     }
 
-    fn on_vote_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_vote_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let phase = self.transactions.get(&transaction).map(|txn| txn.phase);
         if phase == Some(Phase::PreCommitting) {
             // Participants that have not acknowledged are assumed down and will inquire on restart.
@@ -319,7 +325,7 @@ impl Coordinator {
         }
     }
 
-    fn on_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let awaits_acks = matches!(txn.phase, Phase::Committing | Phase::Aborting);
         if !awaits_acks || !txn.votes.contains_key(&from) && txn.original_coordinator != Some(from) {
@@ -332,7 +338,7 @@ impl Coordinator {
     }
 
     /// Forces the commit record, then notifies the participants and the client.
-    fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
+    fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = Phase::Committing;
         txn.acks.clear();
@@ -348,7 +354,7 @@ impl Coordinator {
     /// Decides ABORT and notifies the client and all participants that did not vote NO.
     ///
     /// Only 3PC logs the abort, because there participants may decide without the coordinator.
-    fn abort(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
+    fn abort(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = Phase::Aborted;
         fx.cancel_timer(Timer::Votes(transaction));
@@ -367,7 +373,7 @@ impl Coordinator {
     }
 
     /// Writes the end record unforced: losing it in a crash only causes COMMIT to be resent.
-    fn end(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn end(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let was_committed = txn.phase == Phase::Committing;
         txn.phase = if was_committed { Phase::Ended } else { Phase::Aborted };
@@ -381,7 +387,7 @@ impl Coordinator {
         fx.note(Note::Ended { transaction });
     }
 
-    fn resend_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn resend_commit(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         match txn.phase {
             Phase::Committing if fx.params().is_enabled(Rule::ResendCommit) => {
@@ -394,7 +400,12 @@ impl Coordinator {
     }
 
     /// Sends the decision to a participant that inquired or voted YES late.
-    pub(super) fn answer_inquiry(&mut self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn answer_inquiry(
+        &mut self,
+        to: NodeId,
+        transaction: TransactionId,
+        fx: &mut NodeEffects<'_>,
+    ) {
         match self.transactions.get(&transaction).map(CoordinatorTransaction::decision) {
             Some(None) => self.send_state_report(to, transaction, fx), // The decision will follow.
             Some(Some(Decision::Commit)) => fx.send(to, commit_message(transaction, fx)),
@@ -403,7 +414,7 @@ impl Coordinator {
             None => {
                 fx.note(Note::PresumedAbort { transaction, asker: to });
                 fx.send(to, Message::Abort { transaction });
-                if fx.params().begins_at == BeginsAt::Participant {
+                if fx.params().begins_at == BeginRecipient::Participant {
                     // Prevent a BEGIN that is still in flight from starting the transaction.
                     let aborted = CoordinatorTransaction::in_phase(Phase::Aborted, &VecSet::new());
                     self.transactions.insert(transaction, aborted);
@@ -412,7 +423,12 @@ impl Coordinator {
         }
     }
 
-    pub(super) fn send_outcome(&self, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
+    pub(super) fn send_outcome(
+        &self,
+        transaction: TransactionId,
+        decision: Decision,
+        fx: &mut NodeEffects<'_>,
+    ) {
         // Clients track only the original coordinator's incarnation.
         let incarnation = if fx.node_config().role == COORDINATOR { self.disk.incarnation } else { 0 };
         fx.send(transaction.client, Message::Outcome { transaction, decision, incarnation });
@@ -420,7 +436,7 @@ impl Coordinator {
 
     /// Resumes after a crash: resends decisions that have no end record and, in 3PC and Paxos Commit,
     /// resolves undecided transactions.
-    fn recover(&mut self, fx: &mut Fx<'_>) {
+    fn recover(&mut self, fx: &mut NodeEffects<'_>) {
         let ids_in_phase = |phase: Phase| -> Vec<TransactionId> {
             let matching = self.transactions.iter().filter(|(_, txn)| txn.phase == phase);
             matching.map(|(&transaction, _)| transaction).collect()
@@ -445,7 +461,7 @@ impl Coordinator {
     }
 
     /// Sends COMMIT to every node that has not acknowledged it and schedules a resend.
-    pub(super) fn send_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn send_commit(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         for participant in txn.missing_acks() {
             fx.send(participant, commit_message(transaction, fx));
@@ -461,7 +477,7 @@ impl Coordinator {
     // Three-phase commit
 
     /// Informs every participant that all voted YES, before any of them commits.
-    fn pre_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn pre_commit(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = Phase::PreCommitting;
         txn.acks.clear();
@@ -475,7 +491,7 @@ impl Coordinator {
         fx.set_timer(Timer::Votes(transaction), fx.params().vote_timeout_us);
     }
 
-    fn on_pre_commit_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_pre_commit_ack(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::PreCommitting || !txn.votes.contains_key(&from) {
             return;
@@ -487,7 +503,7 @@ impl Coordinator {
     }
 
     /// Answers a 3PC inquiry about an undecided transaction with this node's state.
-    fn send_state_report(&self, to: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn send_state_report(&self, to: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if fx.params().variant != Variant::ThreePhase {
             return;
         }
@@ -497,7 +513,7 @@ impl Coordinator {
     }
 
     /// Queries all participants about a transaction under recovery and schedules a retry.
-    fn query_participants(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn query_participants(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::Recovering {
             return;
@@ -517,7 +533,7 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         report: InquiryResponse,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::Recovering || !txn.votes.contains_key(&from) {
@@ -542,7 +558,7 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         decision: Decision,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if fx.params().variant == Variant::PaxosCommit {
             return self.on_leader_outcome(from, transaction, decision, fx);
@@ -588,7 +604,7 @@ impl Coordinator {
         self.disk.log.forget(&closed);
     }
 
-    pub(super) fn persist_forced(&self, fx: &mut Fx<'_>) {
+    pub(super) fn persist_forced(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable::Coordinator(self.disk.clone()));
     }
 }
@@ -644,7 +660,7 @@ fn vote_request(
     open_from: u32,
     changes: Vec<AccountChange>,
     participants: &VecSet<NodeId>,
-    fx: &Fx<'_>,
+    fx: &NodeEffects<'_>,
 ) -> Message {
     let variant = fx.params().variant;
     let participants = if shares_participant_list(variant) { participants.clone() } else { VecSet::new() };

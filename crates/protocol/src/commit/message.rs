@@ -75,7 +75,7 @@ impl fmt::Display for Ballot {
 }
 
 /// An acceptor's highest accepted ballot and vote for each participant's instance.
-pub type Accepted = VecMap<NodeId, (Ballot, Vote)>;
+pub type AcceptedVotes = VecMap<NodeId, (Ballot, Vote)>;
 
 /// The reason for a NO vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -226,7 +226,7 @@ pub enum Message {
         /// The promised ballot.
         ballot: Ballot,
         /// The votes the sender has accepted so far.
-        accepted: Accepted,
+        accepted: AcceptedVotes,
     },
     /// Paxos Commit: proposes votes to an acceptor. In ballot 0 each participant proposes only its own.
     Phase2a {
@@ -430,7 +430,7 @@ impl faultscope_core::Command for Command {
 /// The reason a client rejects a transfer without starting it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum BadTransfer {
+pub enum TransferRejectReason {
     /// The transfer has no changes.
     Empty,
     /// A change names a node that is not a participant.
@@ -462,7 +462,7 @@ pub enum Reply {
         transaction: TransactionId,
     },
     /// The transfer was invalid and was not started.
-    Malformed(BadTransfer),
+    Malformed(TransferRejectReason),
     /// The participant's next vote will be NO.
     WillRefuse,
     /// The node's role does not support the command.

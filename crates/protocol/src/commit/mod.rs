@@ -69,8 +69,8 @@ pub use client::{Client, OpenTransfer};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
 use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
 pub use message::{
-    Accepted, AccountChange, BadTransfer, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
-    TransactionCost, TransactionId, TransferPart, Vote,
+    AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
+    TransactionCost, TransactionId, TransferPart, TransferRejectReason, Vote,
 };
 pub use note::{DecisionReason, Note};
 pub use participant::{Participant, ParticipantTransaction, State};
@@ -151,7 +151,7 @@ pub enum Variant {
 /// The node to which a client sends BEGIN.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum BeginsAt {
+pub enum BeginRecipient {
     /// The coordinator, as in textbooks.
     #[default]
     Coordinator,
@@ -187,7 +187,7 @@ pub struct Params {
     /// variants.
     pub faults: u16,
     /// The node to which clients send BEGIN.
-    pub begins_at: BeginsAt,
+    pub begins_at: BeginRecipient,
 }
 
 impl Default for Params {
@@ -204,7 +204,7 @@ impl Default for Params {
             begin_retry_us: 500_000,
             begin_attempts: 10,
             faults: 0,
-            begins_at: BeginsAt::Coordinator,
+            begins_at: BeginRecipient::Coordinator,
         }
     }
 }
@@ -228,7 +228,7 @@ pub enum Commit {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Commit>;
+type NodeEffects<'a> = Effects<'a, Commit>;
 
 impl Protocol for Commit {
     type Message = Message;
@@ -239,7 +239,7 @@ impl Protocol for Commit {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id().is_client() {
             return Self::Client(Client::boot(stable.into_client(), fx));
         }
@@ -249,7 +249,7 @@ impl Protocol for Commit {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Coordinator(coordinator) => coordinator.handle(input, fx),
             Self::Participant(participant) => participant.handle(input, fx),

@@ -10,7 +10,7 @@ use super::message::{
 use super::note::{DecisionReason, Note};
 use super::stable_storage::{ParticipantDisk, ParticipantRecord, Stable};
 use super::termination::Termination;
-use super::{Fx, Params, Rule, Variant, acceptor_ids, coordinator_id};
+use super::{NodeEffects, Params, Rule, Variant, acceptor_ids, coordinator_id};
 
 /// The state of a transaction at one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -108,14 +108,14 @@ impl Participant {
         self.locks.iter().filter(|(_, holder)| **holder == transaction).map(|(&account, _)| account).collect()
     }
 
-    pub(super) fn boot(disk: ParticipantDisk, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(disk: ParticipantDisk, fx: &mut NodeEffects<'_>) -> Self {
         let transactions = replay_log(&disk);
         let mut participant = Self { disk, transactions, locks: VecMap::new(), refuse_next: false };
         participant.recover(fx);
         participant
     }
 
-    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<super::Commit>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Work(transaction)) => self.on_work_done(transaction, fx),
@@ -130,7 +130,7 @@ impl Participant {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Prepare { transaction, open_from, changes, participants }
             | Message::CanCommit { transaction, open_from, changes, participants } => {
@@ -159,7 +159,7 @@ impl Participant {
         coordinator: NodeId,
         transaction: TransactionId,
         new_txn: ParticipantTransaction,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Working | State::PreCommitted | State::Committed) => {}
@@ -178,7 +178,7 @@ impl Participant {
 
     /// Handles a BEGIN sent directly by the client. A retry is answered if the transaction is decided, and
     /// forwarded again if it is prepared.
-    fn on_begin(&mut self, begin: Message, fx: &mut Fx<'_>) {
+    fn on_begin(&mut self, begin: Message, fx: &mut NodeEffects<'_>) {
         let Message::Begin { transaction, open_from, ref parts, .. } = begin else { return };
         let Some(coordinator) = coordinator_id(fx.node_config()) else { return };
         self.forget_closed(transaction.client, open_from);
@@ -213,7 +213,12 @@ impl Participant {
     }
 
     /// Locks the accounts and starts work, or votes NO immediately if the changes cannot be applied.
-    fn start_work(&mut self, transaction: TransactionId, new_txn: ParticipantTransaction, fx: &mut Fx<'_>) {
+    fn start_work(
+        &mut self,
+        transaction: TransactionId,
+        new_txn: ParticipantTransaction,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let refusal = self.refusal_reason(&new_txn.changes, fx.params());
         if refusal.is_none() {
             self.lock(transaction, &new_txn.changes, fx);
@@ -226,13 +231,13 @@ impl Participant {
         }
     }
 
-    fn on_work_done(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_work_done(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if self.transactions.get(&transaction).is_some_and(|txn| txn.state == State::Working) {
             self.vote(transaction, fx);
         }
     }
 
-    fn vote(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn vote(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if std::mem::take(&mut self.refuse_next) {
             self.vote_no(transaction, NoVoteReason::Asked, fx);
         } else {
@@ -241,7 +246,7 @@ impl Participant {
     }
 
     /// Forces the prepared record, then votes YES.
-    fn vote_yes(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn vote_yes(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.state = State::Prepared;
         let (coordinator, changes) = (txn.coordinator, txn.changes.clone());
@@ -252,7 +257,7 @@ impl Participant {
         fx.set_timer(Timer::Inquire(transaction), decision_timeout_us(fx.params()));
     }
 
-    fn send_yes(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn send_yes(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         fx.note(Note::VotedYes { transaction });
         match (fx.params().variant, &txn.begin) {
@@ -269,7 +274,7 @@ impl Participant {
         transaction: TransactionId,
         txn: &ParticipantTransaction,
         vote: Vote,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let open_from = self.disk.open_from.get(&transaction.client).copied().unwrap_or(0);
         for acceptor in acceptor_ids(fx.node_config()).take(usize::from(fx.params().faults) + 1) {
@@ -286,7 +291,12 @@ impl Participant {
 
     /// Votes NO and aborts. The record is forced so that a duplicate PREPARE after a crash cannot obtain a
     /// YES.
-    pub(super) fn vote_no(&mut self, transaction: TransactionId, refusal: NoVoteReason, fx: &mut Fx<'_>) {
+    pub(super) fn vote_no(
+        &mut self,
+        transaction: TransactionId,
+        refusal: NoVoteReason,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(txn) = self.transactions.get(&transaction).cloned() else { return };
         let released = self.discard_changes(transaction, DecisionReason::OwnNo);
         fx.persist(Stable::Participant(self.disk.clone()), fx.params().is_enabled(Rule::VoteNo));
@@ -305,7 +315,7 @@ impl Participant {
     }
 
     /// Forces the commit record and the new balances, then acknowledges.
-    fn on_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::ObeyCommit) {
             return;
         }
@@ -320,7 +330,12 @@ impl Participant {
         acknowledge(from, transaction, fx);
     }
 
-    pub(super) fn commit(&mut self, transaction: TransactionId, cause: DecisionReason, fx: &mut Fx<'_>) {
+    pub(super) fn commit(
+        &mut self,
+        transaction: TransactionId,
+        cause: DecisionReason,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let released = self.apply_changes(transaction, fx.params());
         fx.cancel_timer(Timer::Inquire(transaction));
         fx.cancel_timer(Timer::Collect(transaction));
@@ -330,7 +345,7 @@ impl Participant {
 
     /// Discards the changes. The record is unforced, since losing it in a crash only causes another inquiry.
     /// Paxos Commit forces and acknowledges it so that acceptors can discard their state.
-    fn on_abort(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_abort(&mut self, from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::ObeyAbort) {
             return;
         }
@@ -359,7 +374,7 @@ impl Participant {
         from: NodeId,
         transaction: TransactionId,
         is_forced: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let cause = decision_cause(from, fx);
         let released = self.discard_changes(transaction, cause);
@@ -370,7 +385,7 @@ impl Participant {
         note_decision(transaction, Decision::Abort, cause, released, fx);
     }
 
-    fn on_inquiry_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_inquiry_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if self.transactions.get(&transaction).is_none_or(|txn| !txn.state.is_uncertain()) {
             return;
         }
@@ -383,7 +398,7 @@ impl Participant {
         }
     }
 
-    fn stay_blocked(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn stay_blocked(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.inquiries = txn.inquiries.saturating_add(1);
         txn.blocked = true;
@@ -393,7 +408,7 @@ impl Participant {
 
     /// Queries the Paxos Commit acceptors round-robin, coordinator first, since any can lead. The participant
     /// counts as blocked after one full round.
-    fn query_next_acceptor(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn query_next_acceptor(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let leaders = 2 * u32::from(fx.params().faults) + 1;
         let index = txn.inquiries % leaders;
@@ -407,14 +422,14 @@ impl Participant {
     }
 
     /// Aborts after voting YES. This is unsafe: the coordinator may have decided COMMIT.
-    fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn abort_unilaterally(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let released = self.discard_changes(transaction, DecisionReason::Heuristic);
         self.persist_forced(fx);
         note_decision(transaction, Decision::Abort, DecisionReason::Heuristic, released, fx);
     }
 
     /// Reacquires the locks of in-doubt transactions and inquires about their outcome.
-    fn recover(&mut self, fx: &mut Fx<'_>) {
+    fn recover(&mut self, fx: &mut NodeEffects<'_>) {
         let uncertain: Vec<(TransactionId, ParticipantTransaction)> = self
             .transactions
             .iter()
@@ -454,7 +469,7 @@ impl Participant {
         None
     }
 
-    fn lock(&mut self, transaction: TransactionId, changes: &[AccountChange], fx: &Fx<'_>) {
+    fn lock(&mut self, transaction: TransactionId, changes: &[AccountChange], fx: &NodeEffects<'_>) {
         if fx.params().is_enabled(Rule::KeepLocks) {
             self.locks.extend(changes.iter().map(|change| (change.account, transaction)));
         }
@@ -518,7 +533,7 @@ impl Participant {
         self.disk.log.forget(&closed);
     }
 
-    pub(super) fn persist_forced(&self, fx: &mut Fx<'_>) {
+    pub(super) fn persist_forced(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable::Participant(self.disk.clone()));
     }
 }
@@ -559,7 +574,7 @@ pub(super) fn decision_timeout_us(params: &Params) -> u64 {
 
 /// Classifies the sender of a decision as coordinator or peer. Any Paxos Commit leader counts as the
 /// coordinator.
-fn decision_cause(from: NodeId, fx: &Fx<'_>) -> DecisionReason {
+fn decision_cause(from: NodeId, fx: &NodeEffects<'_>) -> DecisionReason {
     let is_peer =
         fx.params().variant != Variant::PaxosCommit && coordinator_id(fx.node_config()) != Some(from);
     if is_peer { DecisionReason::Peer(from) } else { DecisionReason::Told }
@@ -567,7 +582,7 @@ fn decision_cause(from: NodeId, fx: &Fx<'_>) -> DecisionReason {
 
 /// Acknowledges a durable COMMIT to the sending leader in Paxos Commit, and otherwise to the coordinator,
 /// even if a peer relayed it.
-pub(super) fn acknowledge(from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+pub(super) fn acknowledge(from: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
     let coordinator = coordinator_id(fx.node_config()).unwrap_or(from);
     match fx.params().variant {
         Variant::PaxosCommit => fx.send(from, Message::Ack { transaction }),
@@ -576,7 +591,12 @@ pub(super) fn acknowledge(from: NodeId, transaction: TransactionId, fx: &mut Fx<
     }
 }
 
-fn inquire(transaction: TransactionId, target: NodeId, txn: &ParticipantTransaction, fx: &mut Fx<'_>) {
+fn inquire(
+    transaction: TransactionId,
+    target: NodeId,
+    txn: &ParticipantTransaction,
+    fx: &mut NodeEffects<'_>,
+) {
     fx.send(target, Message::Inquiry { transaction, participants: txn.participants.clone() });
     fx.set_timer(Timer::Inquire(transaction), fx.params().inquiry_us);
 }
@@ -586,7 +606,7 @@ pub(super) fn note_decision(
     decision: Decision,
     cause: DecisionReason,
     released: Vec<u32>,
-    fx: &mut Fx<'_>,
+    fx: &mut NodeEffects<'_>,
 ) {
     fx.note(Note::Decided { transaction, decision, cause });
     if !released.is_empty() {

@@ -19,10 +19,10 @@ use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
 use super::coordinator::{Coordinator, CoordinatorTransaction, Phase};
-use super::message::{Accepted, Ballot, Decision, Message, Timer, TransactionId, Vote};
+use super::message::{AcceptedVotes, Ballot, Decision, Message, Timer, TransactionId, Vote};
 use super::note::{DecisionReason, Note};
 use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
-use super::{Fx, Rule, acceptor_ids, coordinator_id, count_u32};
+use super::{NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
 
 /// An acceptor's state for one transaction. A single promise covers all of its instances.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -32,7 +32,7 @@ pub struct AcceptorSlot {
     /// The highest promised ballot. Lower ballots are rejected.
     pub promised: Ballot,
     /// The accepted votes (persistent).
-    pub accepted: Accepted,
+    pub accepted: AcceptedVotes,
     /// Ballot 0 votes not yet accepted, batched so that one write and one message cover them all.
     pub waiting: VecMap<NodeId, Vote>,
 }
@@ -45,11 +45,11 @@ pub struct ProposerState {
     /// The highest round seen.
     pub highest_round: u32,
     /// Promises for the current ballot, with the votes each acceptor had accepted.
-    pub promises: VecMap<NodeId, Accepted>,
+    pub promises: VecMap<NodeId, AcceptedVotes>,
     /// Whether phase 2a has been sent for the current ballot.
     pub has_proposed: bool,
     /// The latest accepted vote, by participant and then by acceptor.
-    pub accepted: VecMap<NodeId, Accepted>,
+    pub accepted: VecMap<NodeId, AcceptedVotes>,
 }
 
 impl ProposerState {
@@ -72,7 +72,7 @@ impl ProposerState {
 }
 
 impl Coordinator {
-    pub(super) fn on_paxos_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_paxos_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Phase1a { transaction, ballot, participants } => {
                 self.on_phase_1a(from, transaction, ballot, participants, fx);
@@ -99,7 +99,7 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let values = VecMap::from([(from, Vote::Yes)]);
         self.on_phase_2a(from, transaction, Ballot::default(), values, participants, fx);
@@ -112,7 +112,7 @@ impl Coordinator {
         &mut self,
         transaction: TransactionId,
         leader: Option<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) -> bool {
         let is_forgotten = self.disk.forgotten.contains(transaction);
         if let Some(leader) = leader.filter(|_| is_forgotten) {
@@ -133,7 +133,7 @@ impl Coordinator {
         transaction: TransactionId,
         ballot: Ballot,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.reject_if_forgotten(transaction, Some(from), fx) {
             return;
@@ -163,7 +163,7 @@ impl Coordinator {
         ballot: Ballot,
         values: VecMap<NodeId, Vote>,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.reject_if_forgotten(transaction, ballot.leader, fx) {
             return;
@@ -201,7 +201,7 @@ impl Coordinator {
         transaction: TransactionId,
         ballot: Ballot,
         is_new: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(slot) = self.slots.get(&transaction) else { return };
         let in_ballot = slot.accepted.iter().filter(|(_, (accepted, _))| *accepted == ballot);
@@ -220,7 +220,7 @@ impl Coordinator {
 
     /// Sends `message`, or handles it inline if it is addressed to this node. Any resulting sends still wait
     /// for earlier forced writes.
-    fn send_or_handle(&mut self, to: NodeId, message: Message, fx: &mut Fx<'_>) {
+    fn send_or_handle(&mut self, to: NodeId, message: Message, fx: &mut NodeEffects<'_>) {
         if to == fx.id() {
             self.on_paxos_message(to, message, fx);
         } else {
@@ -229,7 +229,7 @@ impl Coordinator {
     }
 
     /// Discards a transaction whose outcome all participants have.
-    fn on_forget(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn on_forget(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         if self.disk.forgotten.contains(transaction) {
             return;
         }
@@ -262,7 +262,7 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.transactions.contains_key(&transaction) {
             return self.answer_inquiry(from, transaction, fx);
@@ -275,7 +275,7 @@ impl Coordinator {
         &mut self,
         transaction: TransactionId,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if participants.is_empty() || self.reject_if_forgotten(transaction, None, fx) {
             return;
@@ -291,7 +291,7 @@ impl Coordinator {
     }
 
     /// Takes over, after a restart, every transaction for which only acceptor state remains.
-    pub(super) fn take_over_unfinished(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn take_over_unfinished(&mut self, fx: &mut NodeEffects<'_>) {
         let open: Vec<(TransactionId, VecSet<NodeId>)> = self
             .slots
             .iter()
@@ -305,7 +305,7 @@ impl Coordinator {
 
     /// Sends phase 1a for all instances. The retry timeout is randomised so that duelling leaders do not
     /// livelock.
-    pub(super) fn begin_ballot(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn begin_ballot(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let incarnation = self.disk.incarnation;
         let promised_round = self.slots.get(&transaction).map_or(0, |slot| slot.promised.round);
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
@@ -332,8 +332,8 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         ballot: Ballot,
-        accepted: Accepted,
-        fx: &mut Fx<'_>,
+        accepted: AcceptedVotes,
+        fx: &mut NodeEffects<'_>,
     ) {
         let open_from = self.open_from(transaction.client);
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
@@ -370,7 +370,7 @@ impl Coordinator {
         transaction: TransactionId,
         ballot: Ballot,
         values: &VecMap<NodeId, Vote>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if txn.phase != Phase::Collecting {
@@ -390,7 +390,7 @@ impl Coordinator {
 
     /// Logs and announces the chosen outcome. The write is unforced because the acceptors have already
     /// persisted the votes.
-    fn learn(&mut self, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
+    fn learn(&mut self, transaction: TransactionId, decision: Decision, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.phase = if decision == Decision::Commit { Phase::Committing } else { Phase::Aborting };
         let participants = txn.votes.keys().copied().collect();
@@ -406,7 +406,7 @@ impl Coordinator {
     }
 
     /// Sends ABORT to every node that has not acknowledged it and schedules a resend.
-    pub(super) fn send_abort(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn send_abort(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         for participant in txn.missing_acks() {
             fx.send(participant, Message::Abort { transaction });
@@ -426,7 +426,7 @@ impl Coordinator {
         from: NodeId,
         transaction: TransactionId,
         decision: Decision,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         match self.transactions.get(&transaction) {
             Some(txn) if txn.decision().is_none() => self.learn(transaction, decision, fx),
@@ -449,7 +449,7 @@ impl Coordinator {
     }
 
     /// Lets the acceptors discard a transaction once all participants have persisted its outcome.
-    pub(super) fn broadcast_forget(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn broadcast_forget(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         self.discard_slot(transaction);
         for acceptor in acceptor_ids(fx.node_config()) {
             if acceptor != fx.id() {

@@ -7,7 +7,7 @@ use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use serde::{Serialize, Serializer};
 
 use super::count_u32;
-use super::message::{Accepted, AccountChange, Ballot, Decision, TransactionId};
+use super::message::{AcceptedVotes, AccountChange, Ballot, Decision, TransactionId};
 
 /// The state that survives a crash, by role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -171,7 +171,7 @@ pub enum CoordinatorRecord {
         /// The promised ballot.
         ballot: Ballot,
         /// The votes accepted so far.
-        accepted: Accepted,
+        accepted: AcceptedVotes,
     },
     /// Paxos Commit: an acceptor accepted votes; forced before Phase2b is sent.
     Accepted {
@@ -182,7 +182,7 @@ pub enum CoordinatorRecord {
         /// The ballot of the accepted proposal.
         ballot: Ballot,
         /// The votes accepted so far.
-        accepted: Accepted,
+        accepted: AcceptedVotes,
     },
     /// Paxos Commit: a leader learned the outcome; not forced, as the acceptors have persisted it.
     Learned {

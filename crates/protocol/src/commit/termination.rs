@@ -27,7 +27,7 @@ use super::participant::{
     Participant, ParticipantTransaction, State, acknowledge, decision_timeout_us, note_decision,
 };
 use super::stable_storage::ParticipantRecord;
-use super::{Fx, Rule, Variant, coordinator_id, count_u32};
+use super::{NodeEffects, Rule, Variant, coordinator_id, count_u32};
 
 /// An undecided node's response to an inquiry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -52,7 +52,7 @@ pub struct Termination {
 
 impl Participant {
     /// Starts a round of cooperative termination. Needing a second round means the participant is blocked.
-    pub(super) fn query_peers(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn query_peers(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.inquiries = txn.inquiries.saturating_add(1);
         txn.termination.reports.clear();
@@ -66,7 +66,7 @@ impl Participant {
     }
 
     /// Starts a round of 3PC termination, waiting as long as a live node may take to respond.
-    pub(super) fn collect_states(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn collect_states(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.inquiries = txn.inquiries.saturating_add(1);
         txn.termination.reports.clear();
@@ -81,7 +81,7 @@ impl Participant {
         from: NodeId,
         transaction: TransactionId,
         participants: VecSet<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         match self.transactions.get(&transaction) {
             Some(txn) if txn.state.is_decided() && !fx.params().is_enabled(Rule::PeerDecides) => {}
@@ -106,7 +106,7 @@ impl Participant {
     }
 
     /// Aborts unilaterally, which is safe before voting and unblocks the requester.
-    fn abort_before_vote(&mut self, requester: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn abort_before_vote(&mut self, requester: NodeId, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         self.vote_no(transaction, NoVoteReason::AskedByPeer, fx);
         fx.send(requester, Message::Abort { transaction });
     }
@@ -117,7 +117,7 @@ impl Participant {
         transaction: TransactionId,
         state: State,
         recovered: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if !txn.state.is_uncertain() {
@@ -132,7 +132,7 @@ impl Participant {
     }
 
     /// Ends a round of 3PC termination, treating nodes that have not responded as down.
-    pub(super) fn on_collect_timeout(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn on_collect_timeout(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         if !txn.state.is_uncertain() {
             return;
@@ -154,7 +154,7 @@ impl Participant {
         self.act_as_backup(transaction, fx);
     }
 
-    fn act_as_backup(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn act_as_backup(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         let reports = txn.termination.reports.clone();
         fx.note(Note::BecameBackup { transaction, answers: count_u32(reports.iter()) });
@@ -174,7 +174,7 @@ impl Participant {
         fx.set_timer(Timer::Collect(transaction), fx.params().inquiry_us);
     }
 
-    fn decide_as_backup(&mut self, transaction: TransactionId, decision: Decision, fx: &mut Fx<'_>) {
+    fn decide_as_backup(&mut self, transaction: TransactionId, decision: Decision, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get(&transaction) else { return };
         let recipients = txn.other_nodes(fx);
         match decision {
@@ -199,7 +199,12 @@ impl Participant {
     }
 
     /// Forces the pre-commit record, then acknowledges.
-    pub(super) fn on_pre_commit(&mut self, from: NodeId, transaction: TransactionId, fx: &mut Fx<'_>) {
+    pub(super) fn on_pre_commit(
+        &mut self,
+        from: NodeId,
+        transaction: TransactionId,
+        fx: &mut NodeEffects<'_>,
+    ) {
         match self.transactions.get(&transaction).map(|txn| txn.state) {
             Some(State::Prepared) => {
                 self.pre_commit(transaction, fx);
@@ -212,7 +217,7 @@ impl Participant {
         }
     }
 
-    fn pre_commit(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn pre_commit(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let Some(txn) = self.transactions.get_mut(&transaction) else { return };
         txn.state = State::PreCommitted;
         self.disk.log.append(ParticipantRecord::PreCommitted { transaction });
@@ -223,12 +228,12 @@ impl Participant {
 
 impl ParticipantTransaction {
     /// Returns the coordinator and the other participants.
-    fn other_nodes(&self, fx: &Fx<'_>) -> Vec<NodeId> {
+    fn other_nodes(&self, fx: &NodeEffects<'_>) -> Vec<NodeId> {
         let nodes = coordinator_id(fx.node_config()).into_iter().chain(self.participants.iter().copied());
         nodes.filter(|&node| node != fx.id()).collect()
     }
 
-    fn send_inquiries(&self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn send_inquiries(&self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         let nodes = if fx.params().is_enabled(Rule::AskPeers) {
             self.other_nodes(fx)
         } else {
@@ -239,14 +244,14 @@ impl ParticipantTransaction {
         }
     }
 
-    fn block(&mut self, transaction: TransactionId, fx: &mut Fx<'_>) {
+    fn block(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         self.blocked = true;
         fx.note(Note::Blocked { transaction, asked: self.inquiries });
     }
 }
 
 /// Builds the variant's COMMIT message.
-pub(super) fn commit_message(transaction: TransactionId, fx: &Fx<'_>) -> Message {
+pub(super) fn commit_message(transaction: TransactionId, fx: &NodeEffects<'_>) -> Message {
     match fx.params().variant {
         Variant::ThreePhase => Message::DoCommit { transaction },
         _ => Message::Commit { transaction },

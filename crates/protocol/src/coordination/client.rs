@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::message::{Message, Timer};
 use super::note::Note;
 use super::tree::{ClientOperation, FiredWatch, OpResult, SessionId, Watch, WatchedChange, Zxid};
-use super::{Coordination, Fx, Rule, Stable};
+use super::{Coordination, NodeEffects, Rule, Stable};
 
 /// The client's view of its session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -113,7 +113,7 @@ pub struct Client {
 
 impl Client {
     /// Starts the client and requests a session.
-    pub fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let incarnation = stable.incarnation.saturating_add(1);
         fx.persist_forced(Stable { incarnation, ..Stable::default() });
         let mut client = Self {
@@ -134,7 +134,7 @@ impl Client {
     }
 
     /// Queues `op` and returns the serial number that will identify its result.
-    pub fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) -> u64 {
+    pub fn submit(&mut self, op: ClientOperation, fx: &mut NodeEffects<'_>) -> u64 {
         self.serial += 1;
         self.queue.push_back(PendingRequest { serial: self.serial, op });
         if self.queue.len() == 1 {
@@ -158,7 +158,7 @@ impl Client {
     }
 
     /// Handles one input and returns the resulting events in order.
-    pub fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) -> Vec<Event> {
+    pub fn handle(&mut self, input: Input<Coordination>, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         let mut events = self.detect_pause(fx);
         events.extend(self.dispatch(input, fx));
         events
@@ -166,7 +166,7 @@ impl Client {
 
     /// Detects a process pause before handling input. Elapsed time is measured in pings, so after a pause of
     /// unknown length, responses to earlier pings no longer prove that the session is alive.
-    fn detect_pause(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn detect_pause(&mut self, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         let lease_expired = fx.is_overdue(&Timer::Lease);
         if lease_expired || fx.is_overdue(&Timer::Ping) {
             self.last_acked_ping = self.pings;
@@ -178,7 +178,7 @@ impl Client {
         self.mark_in_doubt(fx)
     }
 
-    fn dispatch(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn dispatch(&mut self, input: Input<Coordination>, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry) => {
@@ -198,7 +198,7 @@ impl Client {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         match body {
             Message::SessionOpened { nonce, session } => match self.session_state {
                 SessionState::Opening { nonce: expected, attempts } if expected == nonce => {
@@ -236,20 +236,20 @@ impl Client {
         self.session() == Some(session)
     }
 
-    fn send(&self, body: Message, fx: &mut Fx<'_>) {
+    fn send(&self, body: Message, fx: &mut NodeEffects<'_>) {
         if let Some(server) = fx.params().server_at(self.server_index) {
             fx.send(server, body);
         }
     }
 
-    fn open_session(&mut self, fx: &mut Fx<'_>) {
+    fn open_session(&mut self, fx: &mut NodeEffects<'_>) {
         self.sessions_requested = self.sessions_requested.saturating_add(1);
         let nonce = u64::from(self.incarnation) << 32 | u64::from(self.sessions_requested);
         self.session_state = SessionState::Opening { nonce, attempts: 0 };
         self.send_open_session(fx);
     }
 
-    fn send_open_session(&mut self, fx: &mut Fx<'_>) {
+    fn send_open_session(&mut self, fx: &mut NodeEffects<'_>) {
         if let SessionState::Opening { nonce, attempts } = &mut self.session_state {
             *attempts = attempts.saturating_add(1);
             let nonce = *nonce;
@@ -260,7 +260,12 @@ impl Client {
 
     /// Starts the session lease, counted conservatively from the first open request. If the retry timer is
     /// overdue, the elapsed time is unknown and the session starts in doubt.
-    fn on_session_opened(&mut self, session: SessionId, attempts: u32, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_session_opened(
+        &mut self,
+        session: SessionId,
+        attempts: u32,
+        fx: &mut NodeEffects<'_>,
+    ) -> Vec<Event> {
         let retrying_us = fx.params().retry_us.saturating_mul(u64::from(attempts));
         let elapsed_us = if fx.is_overdue(&Timer::Retry) { u64::MAX } else { retrying_us };
         let remaining_us = fx.params().effective_session_timeout_us().saturating_sub(elapsed_us);
@@ -277,7 +282,7 @@ impl Client {
     }
 
     /// Sends the oldest request.
-    fn send_request(&self, fx: &mut Fx<'_>) {
+    fn send_request(&self, fx: &mut NodeEffects<'_>) {
         let (Some(session), Some(PendingRequest { serial, op })) =
             (self.session(), self.queue.front().cloned())
         else {
@@ -303,7 +308,7 @@ impl Client {
         }
     }
 
-    fn send_ping(&mut self, fx: &mut Fx<'_>) {
+    fn send_ping(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(session) = self.session() else { return };
         self.pings += 1;
         let (number, seen) = (self.pings, self.seen);
@@ -312,7 +317,7 @@ impl Client {
     }
 
     /// Renews the lease: the session lasts at least one timeout from when the acknowledged ping was sent.
-    fn on_pong(&mut self, number: u64, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_pong(&mut self, number: u64, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         if number <= self.last_acked_ping || number > self.pings {
             return Vec::new();
         }
@@ -332,7 +337,7 @@ impl Client {
         }
     }
 
-    fn mark_in_doubt(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn mark_in_doubt(&mut self, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         match &mut self.session_state {
             SessionState::Open { session, in_doubt }
                 if !*in_doubt && fx.params().is_enabled(Rule::SessionDoubt) =>
@@ -363,7 +368,7 @@ impl Client {
         answer: OpResult,
         watch: Option<Watch>,
         zxid: Zxid,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) -> Option<Event> {
         self.queue.front().filter(|pending| pending.serial == serial)?;
         self.queue.pop_front();
@@ -375,7 +380,7 @@ impl Client {
         Some(Event::Answered { serial, answer, zxid })
     }
 
-    fn on_session_expired(&mut self, fx: &mut Fx<'_>) -> Vec<Event> {
+    fn on_session_expired(&mut self, fx: &mut NodeEffects<'_>) -> Vec<Event> {
         self.queue.clear();
         self.watches.clear();
         for timer in [Timer::Ping, Timer::Lease, Timer::Retry] {
@@ -385,7 +390,7 @@ impl Client {
         vec![Event::Expired]
     }
 
-    fn try_next_server(&mut self, fx: &mut Fx<'_>) {
+    fn try_next_server(&mut self, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::RequestRetry) {
             return;
         }
@@ -397,7 +402,7 @@ impl Client {
     }
 
     /// Follows the current server's leader hint.
-    fn on_not_leader(&mut self, from: NodeId, leader: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn on_not_leader(&mut self, from: NodeId, leader: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         if fx.params().server_at(self.server_index) != Some(from) || !self.may_redirect {
             return;
         }
@@ -416,7 +421,7 @@ impl Client {
         }
     }
 
-    fn resend(&mut self, fx: &mut Fx<'_>) {
+    fn resend(&mut self, fx: &mut NodeEffects<'_>) {
         match self.session_state {
             SessionState::Opening { .. } => self.send_open_session(fx),
             SessionState::Open { .. } if !self.queue.is_empty() => self.send_request(fx),

@@ -173,7 +173,7 @@ pub enum Coordination {
 }
 
 /// The [`Effects`] of a coordination node.
-pub type Fx<'a> = Effects<'a, Coordination>;
+pub type NodeEffects<'a> = Effects<'a, Coordination>;
 
 impl Protocol for Coordination {
     type Message = Message;
@@ -184,7 +184,7 @@ impl Protocol for Coordination {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let id = fx.id();
         if fx.params().ensemble().any(|server| server == id) {
             Self::Server(Server::boot(stable, fx))
@@ -193,7 +193,7 @@ impl Protocol for Coordination {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Server(server) => server.handle(input, fx),
             Self::Client(client) => drop(client.handle(input, fx)),

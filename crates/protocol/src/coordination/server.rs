@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::message::{Message, Timer};
 use super::note::Note;
 use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, Session, SessionId, State, Watch, Zxid};
-use super::{Coordination, Fx, Rule, Stable};
+use super::{Coordination, NodeEffects, Rule, Stable};
 
 /// A server's role in the current epoch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -75,7 +75,7 @@ pub struct Server {
 
 impl Server {
     /// Starts a server, for the first time or after a crash.
-    pub fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let is_new = stable.promised == 0 && stable.state.zxid == Zxid::default();
         let state = if is_new { State::with_roots(fx.params().roots) } else { stable.state };
         let (committed, role) = (Zxid::default(), Role::Follower);
@@ -85,7 +85,7 @@ impl Server {
     }
 
     /// Handles one input.
-    pub fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) {
+    pub fn handle(&mut self, input: Input<Coordination>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Election) => self.start_election(fx),
@@ -118,7 +118,7 @@ impl Server {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Elect { epoch, last } => self.on_vote_request(from, epoch, last, fx),
             Message::Vote { epoch } => self.on_vote(from, epoch, fx),
@@ -157,18 +157,18 @@ impl Server {
         }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable { promised: self.promised, state: self.state.clone(), incarnation: 0 });
     }
 
-    fn broadcast(body: &Message, fx: &mut Fx<'_>) {
+    fn broadcast(body: &Message, fx: &mut NodeEffects<'_>) {
         let id = fx.id();
         for peer in fx.params().ensemble().filter(|peer| *peer != id) {
             fx.send(peer, body.clone());
         }
     }
 
-    fn reset_election_timer(&self, fx: &mut Fx<'_>) {
+    fn reset_election_timer(&self, fx: &mut NodeEffects<'_>) {
         let (min_us, max_us) = fx.params().election_timeout_us;
         let after_us = fx.delay_us("ensemble election timeout", min_us..max_us);
         fx.set_timer(Timer::Election, after_us);
@@ -176,7 +176,7 @@ impl Server {
 
     // Elections.
 
-    fn start_election(&mut self, fx: &mut Fx<'_>) {
+    fn start_election(&mut self, fx: &mut NodeEffects<'_>) {
         if self.as_leader().is_some() {
             return;
         }
@@ -193,7 +193,7 @@ impl Server {
         self.win_if_elected(fx);
     }
 
-    fn on_vote_request(&mut self, candidate: NodeId, epoch: u32, last: Zxid, fx: &mut Fx<'_>) {
+    fn on_vote_request(&mut self, candidate: NodeId, epoch: u32, last: Zxid, fx: &mut NodeEffects<'_>) {
         if epoch <= self.promised {
             return fx.send(candidate, Message::Refuse { epoch: self.promised });
         }
@@ -209,7 +209,7 @@ impl Server {
         fx.send(candidate, Message::Vote { epoch });
     }
 
-    fn on_vote(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_vote(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if let Role::Candidate(votes) = &mut self.role
             && epoch == self.promised
         {
@@ -219,7 +219,7 @@ impl Server {
     }
 
     /// Steps down if a peer has promised a higher epoch.
-    fn on_refuse(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_refuse(&mut self, epoch: u32, fx: &mut NodeEffects<'_>) {
         if epoch > self.promised {
             self.step_down(fx);
             self.promised = epoch;
@@ -227,7 +227,7 @@ impl Server {
         }
     }
 
-    fn step_down(&mut self, fx: &mut Fx<'_>) {
+    fn step_down(&mut self, fx: &mut NodeEffects<'_>) {
         if let Role::Leader(leader) = &self.role {
             for session in leader.committed.sessions.keys() {
                 fx.cancel_timer(Timer::Session(*session));
@@ -240,7 +240,7 @@ impl Server {
         self.role = Role::Follower;
     }
 
-    fn win_if_elected(&mut self, fx: &mut Fx<'_>) {
+    fn win_if_elected(&mut self, fx: &mut NodeEffects<'_>) {
         let Role::Candidate(votes) = &self.role else { return };
         if !fx.params().is_majority(votes.len()) {
             return;
@@ -270,7 +270,7 @@ impl Server {
 
     // Replication.
 
-    fn on_heartbeat_timer(&mut self, fx: &mut Fx<'_>) {
+    fn on_heartbeat_timer(&mut self, fx: &mut NodeEffects<'_>) {
         let epoch = self.promised;
         let (last, committed) = (self.state.zxid, self.committed);
         let Some(leader) = self.as_leader_mut() else { return };
@@ -287,7 +287,7 @@ impl Server {
     }
 
     /// Accepts `from` as leader unless `epoch` is stale, and returns whether it did.
-    fn accept_leader(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
+    fn accept_leader(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) -> bool {
         if epoch < self.promised {
             fx.send(from, Message::Refuse { epoch: self.promised });
             return false;
@@ -301,7 +301,7 @@ impl Server {
         true
     }
 
-    fn on_snapshot(&mut self, from: NodeId, epoch: u32, state: State, fx: &mut Fx<'_>) {
+    fn on_snapshot(&mut self, from: NodeId, epoch: u32, state: State, fx: &mut NodeEffects<'_>) {
         if !self.accept_leader(from, epoch, fx) {
             return;
         }
@@ -315,7 +315,14 @@ impl Server {
         fx.send(from, Message::Ack { epoch, zxid: self.state.zxid, is_behind: false });
     }
 
-    fn on_proposal(&mut self, from: NodeId, zxid: Zxid, entry: &Entry, committed: Zxid, fx: &mut Fx<'_>) {
+    fn on_proposal(
+        &mut self,
+        from: NodeId,
+        zxid: Zxid,
+        entry: &Entry,
+        committed: Zxid,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let epoch = zxid.epoch;
         if !self.accept_leader(from, epoch, fx) {
             return;
@@ -336,7 +343,7 @@ impl Server {
         }
     }
 
-    fn on_ack(&mut self, from: NodeId, epoch: u32, zxid: Zxid, is_behind: bool, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, from: NodeId, epoch: u32, zxid: Zxid, is_behind: bool, fx: &mut NodeEffects<'_>) {
         if epoch != self.promised || self.as_leader().is_none() {
             return;
         }
@@ -354,7 +361,7 @@ impl Server {
 
     /// Commits the entries held by a majority. The leader counts itself, because its messages wait until its
     /// own write is durable.
-    fn advance_commit(&mut self, fx: &mut Fx<'_>) {
+    fn advance_commit(&mut self, fx: &mut NodeEffects<'_>) {
         let epoch = self.promised;
         let Some(leader) = self.as_leader_mut() else { return };
         let ack_count = |zxid: Zxid| 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
@@ -372,7 +379,7 @@ impl Server {
 
     /// Starts serving clients. Every session gets a full timeout, as a new leader cannot know how long it has
     /// been idle.
-    fn establish(&mut self, epoch_start: Zxid, fx: &mut Fx<'_>) {
+    fn establish(&mut self, epoch_start: Zxid, fx: &mut NodeEffects<'_>) {
         self.committed = epoch_start;
         let Some(leader) = self.as_leader_mut() else { return };
         leader.is_established = true;
@@ -382,7 +389,7 @@ impl Server {
         }
     }
 
-    fn pop_committed(&mut self, fx: &Fx<'_>) -> Option<PendingEntry> {
+    fn pop_committed(&mut self, fx: &NodeEffects<'_>) -> Option<PendingEntry> {
         let leader = self.as_leader_mut().filter(|leader| leader.is_established)?;
         let zxid = leader.uncommitted.front()?.state.zxid;
         let ack_count = 1 + leader.acknowledged.values().filter(|acked| **acked >= zxid).count();
@@ -395,7 +402,7 @@ impl Server {
     }
 
     /// Notifies clients of a committed entry: watches first, then the response.
-    fn notify_clients(&mut self, pending: PendingEntry, fx: &mut Fx<'_>) {
+    fn notify_clients(&mut self, pending: PendingEntry, fx: &mut NodeEffects<'_>) {
         self.fire_watches(fx);
         let Some(leader) = self.as_leader() else { return };
         let state = &leader.committed;
@@ -421,7 +428,7 @@ impl Server {
     }
 
     /// Fires and removes the watches triggered by the committed state.
-    fn fire_watches(&mut self, fx: &mut Fx<'_>) {
+    fn fire_watches(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(Leader { committed, watches, fired, .. }) = self.as_leader_mut() else { return };
         watches.retain(|(session, _), _| committed.sessions.contains_key(session));
         fired.retain(|(session, _), _| committed.sessions.contains_key(session));
@@ -445,7 +452,7 @@ impl Server {
     // Client requests.
 
     /// Appends and broadcasts `entry`. Does nothing unless this server is an established leader.
-    fn propose(&mut self, entry: Entry, fx: &mut Fx<'_>) {
+    fn propose(&mut self, entry: Entry, fx: &mut NodeEffects<'_>) {
         let committed = self.committed;
         let mut state = self.state.clone();
         let Some(leader) = self.as_leader_mut().filter(|leader| leader.is_established) else { return };
@@ -463,7 +470,7 @@ impl Server {
         self.advance_commit(fx);
     }
 
-    fn open_session(&mut self, client: NodeId, nonce: u64, fx: &mut Fx<'_>) {
+    fn open_session(&mut self, client: NodeId, nonce: u64, fx: &mut NodeEffects<'_>) {
         let Some(state) = self.serving_state() else { return self.send_not_leader(client, fx) };
         if let Some(session) = state.find_session(client, nonce) {
             reset_session_timer(session, fx);
@@ -474,14 +481,20 @@ impl Server {
         }
     }
 
-    fn send_not_leader(&self, client: NodeId, fx: &mut Fx<'_>) {
+    fn send_not_leader(&self, client: NodeId, fx: &mut NodeEffects<'_>) {
         let leader = self.leader.filter(|leader| *leader != fx.id());
         fx.send(client, Message::NotLeader { leader });
     }
 
     /// Renews the session and returns true if it is open and this leader's state is at least as new as
     /// `seen`. Otherwise rejects the client.
-    fn renew_session(&self, client: NodeId, session: SessionId, seen: Zxid, fx: &mut Fx<'_>) -> bool {
+    fn renew_session(
+        &self,
+        client: NodeId,
+        session: SessionId,
+        seen: Zxid,
+        fx: &mut NodeEffects<'_>,
+    ) -> bool {
         let Some(state) = self.serving_state().filter(|state| state.zxid >= seen) else {
             self.send_not_leader(client, fx);
             return false;
@@ -494,7 +507,7 @@ impl Server {
         true
     }
 
-    fn on_request(&mut self, request: ClientRequest, watches: Vec<(u64, Watch)>, fx: &mut Fx<'_>) {
+    fn on_request(&mut self, request: ClientRequest, watches: Vec<(u64, Watch)>, fx: &mut NodeEffects<'_>) {
         if !self.renew_session(request.client, request.session, request.seen, fx) {
             return;
         }
@@ -512,7 +525,7 @@ impl Server {
     }
 
     /// Proposes a write at most once. A duplicate receives the cached result if the original has committed.
-    fn serve_write(&mut self, request: ClientRequest, fx: &mut Fx<'_>) {
+    fn serve_write(&mut self, request: ClientRequest, fx: &mut NodeEffects<'_>) {
         let ClientRequest { client, session, serial, op, .. } = request;
         // The session's expiry is still uncommitted; the client is answered once it commits.
         let Some(stored) = self.state.sessions.get(&session).map(|stored| stored.serial) else { return };
@@ -528,7 +541,7 @@ impl Server {
 }
 
 /// Restarts a session's timeout, rounding the deadline up to the next tick as ZooKeeper does.
-fn reset_session_timer(session: SessionId, fx: &mut Fx<'_>) {
+fn reset_session_timer(session: SessionId, fx: &mut NodeEffects<'_>) {
     let after_us = fx.params().effective_session_timeout_us();
     let until_tick_us = match fx.params().session_tick_us {
         0 => 0,
@@ -565,7 +578,7 @@ impl Leader {
         client: NodeId,
         session: SessionId,
         listed: Vec<(u64, Watch)>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let is_listed = |id: u64| listed.iter().any(|(listed_id, _)| *listed_id == id);
         self.fired.retain(|(owner, id), _| *owner != session || is_listed(*id));

@@ -19,7 +19,13 @@ struct AgreementOracle {
 }
 
 impl TestOracle<Coordination> for AgreementOracle {
-    fn handle(&mut self, id: NodeId, node: &mut Coordination, input: Input<Coordination>, fx: &mut Fx<'_>) {
+    fn handle(
+        &mut self,
+        id: NodeId,
+        node: &mut Coordination,
+        input: Input<Coordination>,
+        fx: &mut NodeEffects<'_>,
+    ) {
         match node {
             Coordination::Client(client) => {
                 self.events.extend(client.handle(input, fx).into_iter().map(|event| (id, event)));
@@ -48,7 +54,7 @@ impl Cluster {
     }
 
     fn submit(&mut self, id: NodeId, op: ClientOperation) -> u64 {
-        let submit = |node: &mut Coordination, fx: &mut Fx<'_>| match node {
+        let submit = |node: &mut Coordination, fx: &mut NodeEffects<'_>| match node {
             Coordination::Client(client) => client.submit(op, fx),
             Coordination::Server(_) => unreachable!("expected a client"),
         };

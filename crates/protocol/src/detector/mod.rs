@@ -14,7 +14,7 @@
 //! Sources: Chandra and Toueg 1996; Hayashibara et al. 2004 (phi); Das, Gupta and Motivala 2002 (SWIM);
 //! Dadgar, Phillips and Currey 2018 (Lifeguard), as in memberlist.
 
-mod direct;
+mod heartbeat_and_ping;
 mod message;
 pub mod monitor;
 mod note;
@@ -208,7 +208,7 @@ pub struct Member {
     pub swim: Swim,
 }
 
-type Fx<'a> = Effects<'a, Member>;
+type NodeEffects<'a> = Effects<'a, Member>;
 
 impl Protocol for Member {
     type Message = Message;
@@ -223,7 +223,7 @@ impl Protocol for Member {
         self.peers.values().map(|peer| size_of_val(peer) + size_of_val(&peer.arrivals.intervals[..])).sum()
     }
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let generation = stable.boot_count.saturating_add(1);
         // Persist the generation before announcing it, so that it is never reused.
         fx.persist_forced(Stable { boot_count: generation });
@@ -256,7 +256,7 @@ impl Protocol for Member {
     }
 
     /// Models the kernel, which drops, answers or buffers input before the process sees it.
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.on_command(body, fx);
@@ -283,7 +283,7 @@ impl Protocol for Member {
 }
 
 impl Member {
-    fn on_command(&mut self, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, command: Command, fx: &mut NodeEffects<'_>) {
         match command {
             Command::Hang => self.hangs = true,
             Command::Unplug => self.is_unplugged = true,
@@ -300,7 +300,7 @@ impl Member {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Heartbeat { life } => self.on_heartbeat(from, life, fx),
             Message::SynAck { number } => self.on_ack(from, number, fx),
@@ -319,7 +319,7 @@ impl Member {
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_>) {
+    fn on_timer(&mut self, timer: Timer, fx: &mut NodeEffects<'_>) {
         match (timer, fx.params().method) {
             (Timer::Round, DetectionMethod::Heartbeat | DetectionMethod::Phi) => self.send_heartbeats(fx),
             (Timer::Round, DetectionMethod::Ping) => self.ping_all(fx),
@@ -336,7 +336,7 @@ impl Member {
 
     /// Sends a message and returns whether the kernel accepted it. Only an unplugged local cable makes a send
     /// fail.
-    fn send(&self, to: NodeId, body: Message, fx: &mut Fx<'_>) -> bool {
+    fn send(&self, to: NodeId, body: Message, fx: &mut NodeEffects<'_>) -> bool {
         if !self.is_unplugged {
             fx.send(to, body);
         }
@@ -344,7 +344,7 @@ impl Member {
     }
 
     /// Records the sender's generation, noting first contact and restarts.
-    fn record_generation(&mut self, from: NodeId, generation: u32, fx: &mut Fx<'_>) {
+    fn record_generation(&mut self, from: NodeId, generation: u32, fx: &mut NodeEffects<'_>) {
         let Some(peer) = self.peers.get_mut(&from) else { return };
         if peer.generation == 0 {
             peer.generation = generation;
@@ -355,7 +355,7 @@ impl Member {
         }
     }
 
-    fn suspect(&mut self, id: NodeId, fx: &mut Fx<'_>) {
+    fn suspect(&mut self, id: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(peer) = self.peers.get_mut(&id).filter(|peer| peer.status == PeerStatus::Trusted) else {
             return;
         };
@@ -364,7 +364,7 @@ impl Member {
         fx.note(Note::Suspects { peer: id, method: fx.params().method });
     }
 
-    fn trust(&mut self, id: NodeId, fx: &mut Fx<'_>) {
+    fn trust(&mut self, id: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(peer) = self.peers.get_mut(&id).filter(|peer| peer.status != PeerStatus::Trusted) else {
             return;
         };

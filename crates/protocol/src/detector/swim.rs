@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{MembershipUpdate, Message, PeerStatus, Timer};
 use super::note::Note;
-use super::{Fx, Member, Rule};
+use super::{Member, NodeEffects, Rule};
 
 /// The number of confirmations that minimises the suspicion timeout (memberlist: the suspicion multiplier
 /// minus two).
@@ -56,14 +56,14 @@ impl Member {
         us * u64::from(self.swim.health + 1)
     }
 
-    fn adjust_local_health(&mut self, increase: u32, decrease: u32, fx: &Fx<'_>) {
+    fn adjust_local_health(&mut self, increase: u32, decrease: u32, fx: &NodeEffects<'_>) {
         if fx.params().is_enabled(Rule::LocalHealth) {
             self.swim.health =
                 (self.swim.health + increase).saturating_sub(decrease).min(MAX_HEALTH_MULTIPLIER - 1);
         }
     }
 
-    pub(super) fn begin_period(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn begin_period(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(Probe { target, missing_nacks, .. }) = self.swim.probe.take() {
             self.adjust_local_health(missing_nacks.unwrap_or(1), 0, fx);
             if let Some(update) = self.make_update(target, PeerStatus::Suspected, fx) {
@@ -83,7 +83,7 @@ impl Member {
     /// Picks the next member in shuffled round-robin order, which bounds detection time.
     ///
     /// Without that rule the choice is uniformly random, as in the paper's basic protocol.
-    fn next_target(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
+    fn next_target(&mut self, fx: &mut NodeEffects<'_>) -> Option<NodeId> {
         let peers = &self.peers;
         let is_member = |id: &NodeId| peers[id].status != PeerStatus::Faulty;
         self.swim.order.retain(is_member);
@@ -98,7 +98,7 @@ impl Member {
     }
 
     /// Pings a random faulty member so that, if it has recovered, it can refute its removal.
-    fn ping_faulty_member(&mut self, fx: &mut Fx<'_>) {
+    fn ping_faulty_member(&mut self, fx: &mut NodeEffects<'_>) {
         let dead = self.peers_matching(|status| status == PeerStatus::Faulty);
         if !dead.is_empty() && fx.params().is_enabled(Rule::AskTheDead) {
             let index = fx.choose("dead member", dead.len() as u32) as usize;
@@ -107,14 +107,14 @@ impl Member {
         }
     }
 
-    fn ping(&mut self, to: NodeId, number: u64, fx: &mut Fx<'_>) {
+    fn ping(&mut self, to: NodeId, number: u64, fx: &mut NodeEffects<'_>) {
         let updates = self.updates_for(to, fx);
         self.send(to, Message::Ping { number, life: self.generation, updates }, fx);
     }
 
     /// Sends pending updates to a few members. With piggybacking alone, a suspect may learn too late to
     /// refute.
-    pub(super) fn gossip(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn gossip(&mut self, fx: &mut NodeEffects<'_>) {
         fx.set_timer(Timer::Gossip, fx.params().gossip_us);
         if self.swim.pending_updates.is_empty() {
             return;
@@ -129,7 +129,7 @@ impl Member {
     }
 
     /// Asks other members to probe the target, which has not acknowledged, over their own links.
-    pub(super) fn send_ping_reqs(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn send_ping_reqs(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(Probe { target, number, .. }) = self.swim.probe else { return };
         if !fx.params().is_enabled(Rule::Indirect) {
             return;
@@ -149,7 +149,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_swim_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_swim_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Ping { number, life, updates } => {
                 self.apply_updates(updates, fx);
@@ -188,7 +188,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_relay_timeout(&mut self, number: u64, fx: &mut Fx<'_>) {
+    pub(super) fn on_relay_timeout(&mut self, number: u64, fx: &mut NodeEffects<'_>) {
         if let Some((requester, number)) = self.swim.relays.remove(&number) {
             self.send(requester, Message::Nack { number }, fx);
         }
@@ -197,7 +197,12 @@ impl Member {
     // Dissemination.
 
     /// Builds an update that reports `member` as `status` in its latest known incarnation.
-    fn make_update(&self, member: NodeId, status: PeerStatus, fx: &Fx<'_>) -> Option<MembershipUpdate> {
+    fn make_update(
+        &self,
+        member: NodeId,
+        status: PeerStatus,
+        fx: &NodeEffects<'_>,
+    ) -> Option<MembershipUpdate> {
         let peer = self.peers.get(&member)?;
         Some(MembershipUpdate {
             member,
@@ -209,7 +214,7 @@ impl Member {
     }
 
     /// Returns the updates to piggyback: any suspicion of the receiver, then those transmitted least often.
-    fn updates_for(&mut self, to: NodeId, fx: &Fx<'_>) -> Vec<MembershipUpdate> {
+    fn updates_for(&mut self, to: NodeId, fx: &NodeEffects<'_>) -> Vec<MembershipUpdate> {
         let accused = self.peers.get(&to).filter(|peer| peer.status != PeerStatus::Trusted);
         let first = accused.and_then(|peer| self.make_update(to, peer.status, fx));
         sort_by_key(&mut self.swim.pending_updates, |(_, remaining)| std::cmp::Reverse(*remaining));
@@ -233,11 +238,11 @@ impl Member {
         self.swim.pending_updates.push((update, transmissions));
     }
 
-    fn apply_updates(&mut self, updates: Vec<MembershipUpdate>, fx: &mut Fx<'_>) {
+    fn apply_updates(&mut self, updates: Vec<MembershipUpdate>, fx: &mut NodeEffects<'_>) {
         updates.into_iter().for_each(|update| self.apply_update(update, fx));
     }
 
-    fn apply_update(&mut self, update: MembershipUpdate, fx: &mut Fx<'_>) {
+    fn apply_update(&mut self, update: MembershipUpdate, fx: &mut NodeEffects<'_>) {
         let MembershipUpdate { member, status, incarnation, generation, by } = update;
         if member == fx.id() {
             return self.refute(update, fx);
@@ -282,7 +287,7 @@ impl Member {
     }
 
     /// Refutes a suspicion of this member by announcing a higher incarnation, which only it can do.
-    fn refute(&mut self, update: MembershipUpdate, fx: &mut Fx<'_>) {
+    fn refute(&mut self, update: MembershipUpdate, fx: &mut NodeEffects<'_>) {
         if update.status == PeerStatus::Trusted || !fx.params().is_enabled(Rule::Refute) {
             return;
         }
@@ -302,7 +307,7 @@ impl Member {
 
     /// Starts one timer per confirmation count. An unconfirmed suspicion lasts longest, as this member may be
     /// the unhealthy one.
-    fn start_suspicion_timers(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    fn start_suspicion_timers(&mut self, member: NodeId, fx: &mut NodeEffects<'_>) {
         let (min_us, max_us) =
             (fx.params().suspicion_us, fx.params().max_suspicion_us.max(fx.params().suspicion_us));
         if !fx.params().is_enabled(Rule::Confirmations) {
@@ -316,7 +321,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_suspicion_timeout(&mut self, member: NodeId, needed: u8, fx: &mut Fx<'_>) {
+    pub(super) fn on_suspicion_timeout(&mut self, member: NodeId, needed: u8, fx: &mut NodeEffects<'_>) {
         let Some(peer) = self.peers.get_mut(&member) else { return };
         peer.confirmations_needed = Some(needed);
         if peer.accusers.len() > usize::from(needed) {
@@ -327,7 +332,7 @@ impl Member {
         }
     }
 
-    fn declare_faulty(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    fn declare_faulty(&mut self, member: NodeId, fx: &mut NodeEffects<'_>) {
         self.clear_suspicion(member, fx);
         if let Some(peer) = self.peers.get_mut(&member) {
             peer.status = PeerStatus::Faulty;
@@ -336,7 +341,7 @@ impl Member {
     }
 
     /// Clears the accusers of `member` and cancels its suspicion timers.
-    fn clear_suspicion(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    fn clear_suspicion(&mut self, member: NodeId, fx: &mut NodeEffects<'_>) {
         if let Some(peer) = self.peers.get_mut(&member).filter(|peer| !peer.accusers.is_empty()) {
             peer.accusers.clear();
             (0..=MAX_CONFIRMATIONS)
@@ -346,7 +351,7 @@ impl Member {
 }
 
 /// Returns `ids` in random order.
-fn shuffled(mut ids: Vec<NodeId>, fx: &mut Fx<'_>) -> Vec<NodeId> {
+fn shuffled(mut ids: Vec<NodeId>, fx: &mut NodeEffects<'_>) -> Vec<NodeId> {
     for index in (1..ids.len()).rev() {
         ids.swap(index, fx.choose("order", index as u32 + 1) as usize);
     }

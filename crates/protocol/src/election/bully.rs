@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Election, Fx, Rule, Stable, StartMode};
+use super::{Election, NodeEffects, Rule, Stable, StartMode};
 
 /// The phase of a bully node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -41,7 +41,7 @@ pub struct Bully {
 }
 
 impl Bully {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let mut bully =
             Self { phase: Phase::Idle, epoch: stable.epoch.unwrap_or(0), min_next_epoch: 0, leader: None };
         match (stable.epoch, fx.params().start) {
@@ -54,7 +54,7 @@ impl Bully {
         bully
     }
 
-    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Election { epoch, .. } } => {
                 self.on_election(from, epoch, fx);
@@ -79,14 +79,14 @@ impl Bully {
 
     /// Starts an election on the user's request. A restarted node does not know the current epoch yet, so it
     /// keeps listening; it starts an election afterwards unless a higher node leads.
-    pub(super) fn request_election(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn request_election(&mut self, fx: &mut NodeEffects<'_>) {
         if self.phase != Phase::Listening {
             self.start_election(fx);
         }
     }
 
     /// Starts an election by sending `ELECTION` to all higher nodes.
-    fn start_election(&mut self, fx: &mut Fx<'_>) {
+    fn start_election(&mut self, fx: &mut NodeEffects<'_>) {
         self.epoch = self.min_next_epoch.max(self.epoch.saturating_add(1));
         self.phase = Phase::Electing;
         self.leader = None;
@@ -105,13 +105,13 @@ impl Bully {
         if is_highest { self.become_leader(fx) } else { fx.set_timer(Timer::Answer, fx.params().answer_us) }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable { epoch: Some(self.epoch), ..Stable::default() });
     }
 
     /// Asks peers for the current epoch after a restart, and waits long enough for live or restarting ones to
     /// respond.
-    fn discover_epoch(&mut self, fx: &mut Fx<'_>) {
+    fn discover_epoch(&mut self, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Listening;
         fx.note(Note::Listening);
         for other in fx.params().peers(fx.id()) {
@@ -122,7 +122,7 @@ impl Bully {
     }
 
     /// Ensures that this node's next election has a higher epoch than the peer's.
-    fn on_hello(&mut self, from: NodeId, epoch: u32, is_reply: bool, fx: &mut Fx<'_>) {
+    fn on_hello(&mut self, from: NodeId, epoch: u32, is_reply: bool, fx: &mut NodeEffects<'_>) {
         self.min_next_epoch = self.min_next_epoch.max(epoch.saturating_add(1));
         if !is_reply {
             fx.send(from, Message::Hello { epoch: self.epoch, is_reply: true });
@@ -130,7 +130,7 @@ impl Bully {
     }
 
     /// Initialises the node with the highest participant already elected.
-    fn assume_initial_leader(&mut self, fx: &mut Fx<'_>) {
+    fn assume_initial_leader(&mut self, fx: &mut NodeEffects<'_>) {
         self.epoch = 1;
         self.leader = fx.params().participants().last();
         self.persist(fx);
@@ -144,7 +144,7 @@ impl Bully {
     }
 
     /// Acknowledges a lower node's `ELECTION` and takes the election over.
-    fn on_election(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_election(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         self.min_next_epoch = self.min_next_epoch.max(epoch);
         if !fx.params().is_enabled(Rule::BullyOk) {
             return;
@@ -161,7 +161,7 @@ impl Bully {
         }
     }
 
-    fn on_ok(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_ok(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if self.phase == Phase::Electing && epoch == self.epoch {
             self.phase = Phase::Waiting;
             fx.note(Note::Yielded { to: from });
@@ -170,7 +170,7 @@ impl Bully {
         }
     }
 
-    fn become_leader(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader(&mut self, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Leader;
         self.leader = Some(fx.id());
         let (id, epoch) = (fx.id(), self.epoch);
@@ -186,7 +186,7 @@ impl Bully {
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    fn on_leader_announcement(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_leader_announcement(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if epoch < self.epoch || !fx.params().is_enabled(Rule::NewLeader) {
             return;
         }
@@ -198,7 +198,7 @@ impl Bully {
     }
 
     /// Challenges a lower node's leadership, unless this node is still listening or already in an election.
-    fn on_lower_leader(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_lower_leader(&mut self, epoch: u32, fx: &mut NodeEffects<'_>) {
         match self.phase {
             // A third node may be winning concurrently, so wait out the listening period.
             Phase::Listening => self.epoch = epoch,
@@ -210,7 +210,7 @@ impl Bully {
         }
     }
 
-    fn follow(&mut self, leader: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn follow(&mut self, leader: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if self.leader != Some(leader) || self.epoch != epoch {
             let is_new_epoch = self.epoch != epoch;
             self.epoch = epoch;
@@ -227,7 +227,7 @@ impl Bully {
         fx.set_timer(Timer::Detect, fx.params().detect_us);
     }
 
-    fn on_leader_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_leader_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(leader) = self.leader {
             fx.note(Note::Silent { leader });
         }
@@ -241,7 +241,7 @@ impl Bully {
         }
     }
 
-    fn send_heartbeats(&self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&self, fx: &mut NodeEffects<'_>) {
         let leader = fx.id();
         for peer in fx.params().peers(leader) {
             fx.send(peer, Message::Heartbeat { epoch: self.epoch, leader });

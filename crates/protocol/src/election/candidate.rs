@@ -5,7 +5,7 @@ use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::note::Note;
-use super::{Fx, MASTER_PATH, PARENT_PATH, Rule, Variant, with_service};
+use super::{MASTER_PATH, NodeEffects, PARENT_PATH, Rule, Variant, with_service};
 use crate::coordination::{Client, ClientOperation, Coordination, Event, OpError, OpResult, Stable, Zxid};
 
 /// The phase of a candidate.
@@ -42,7 +42,7 @@ pub struct Candidate {
 }
 
 impl Candidate {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         Self {
             client: with_service(fx, |fx| Client::boot(stable, fx)),
             step: CandidatePhase::Joining,
@@ -53,13 +53,13 @@ impl Candidate {
         }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Coordination>, fx: &mut NodeEffects<'_>) {
         for event in with_service(fx, |fx| self.client.handle(input, fx)) {
             self.on_event(event, fx);
         }
     }
 
-    fn on_event(&mut self, event: Event, fx: &mut Fx<'_>) {
+    fn on_event(&mut self, event: Event, fx: &mut NodeEffects<'_>) {
         match event {
             Event::Opened(_) => self.create_znode(fx),
             Event::Answered { answer: response, .. } => self.on_response(response, fx),
@@ -82,12 +82,12 @@ impl Candidate {
         }
     }
 
-    fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) {
+    fn submit(&mut self, op: ClientOperation, fx: &mut NodeEffects<'_>) {
         with_service(fx, |fx| self.client.submit(op, fx));
     }
 
     /// Creates this candidate's znode, whose name identifies the owner and session.
-    fn create_znode(&mut self, fx: &mut Fx<'_>) {
+    fn create_znode(&mut self, fx: &mut NodeEffects<'_>) {
         let is_single_znode = fx.params().variant == Variant::ZnodeSameWord;
         let (path, data) = if is_single_znode {
             (MASTER_PATH.to_owned(), "master".to_owned())
@@ -102,11 +102,11 @@ impl Candidate {
 
     /// Returns the unique prefix of this candidate's znode name. As in the recipe, it lets the candidate find
     /// its znode among the children if the response to the create is lost.
-    fn guid(&self, fx: &Fx<'_>) -> String {
+    fn guid(&self, fx: &NodeEffects<'_>) -> String {
         format!("{}.{}.{}-n_", fx.id(), self.client.incarnation, self.client.sessions_requested)
     }
 
-    fn on_response(&mut self, response: OpResult, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, response: OpResult, fx: &mut NodeEffects<'_>) {
         match response {
             OpResult::Created { .. } | OpResult::Exists(None) => self.recheck_leader(fx),
             OpResult::Refused(OpError::NodeExists) => self.read_master_znode(fx),
@@ -123,7 +123,7 @@ impl Candidate {
         }
     }
 
-    fn recheck_leader(&mut self, fx: &mut Fx<'_>) {
+    fn recheck_leader(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().variant == Variant::ZnodeSameWord {
             // After the watch fires, the znode has to be recreated before it can be read.
             return if self.step == CandidatePhase::Joining {
@@ -140,7 +140,7 @@ impl Candidate {
 
     /// Becomes leader if this candidate's znode is the lowest. Otherwise watches its predecessor, or the
     /// leader in the herd variant.
-    fn on_children(&mut self, mut names: Vec<String>, fx: &mut Fx<'_>) {
+    fn on_children(&mut self, mut names: Vec<String>, fx: &mut NodeEffects<'_>) {
         sort_by(&mut names, |left, right| sequence_number(left).cmp(&sequence_number(right)));
         let guid = self.guid(fx);
         let Some(rank) = names.iter().position(|name| name.starts_with(&guid)) else { return };
@@ -159,7 +159,7 @@ impl Candidate {
         self.watching = Some(watched);
     }
 
-    fn become_leader(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    fn become_leader(&mut self, epoch: u32, fx: &mut NodeEffects<'_>) {
         let is_session_valid = self.client.is_session_confirmed();
         let is_new = self.step != CandidatePhase::Leading;
         self.epoch = epoch;
@@ -172,18 +172,18 @@ impl Candidate {
 
     // The flawed single-znode variant.
 
-    fn read_master_znode(&mut self, fx: &mut Fx<'_>) {
+    fn read_master_znode(&mut self, fx: &mut NodeEffects<'_>) {
         self.submit(ClientOperation::GetData { path: MASTER_PATH.to_owned(), watch: true }, fx);
     }
 
-    fn rejoin(&mut self, fx: &mut Fx<'_>) {
+    fn rejoin(&mut self, fx: &mut NodeEffects<'_>) {
         self.step = CandidatePhase::Joining;
         self.leader = None;
         self.create_znode(fx);
     }
 
     /// Becomes leader on reading "master", without checking which node wrote it.
-    fn on_master_data(&mut self, created: Zxid, fx: &mut Fx<'_>) {
+    fn on_master_data(&mut self, created: Zxid, fx: &mut NodeEffects<'_>) {
         self.watching = Some("master".to_owned());
         let epoch = created.epoch.saturating_sub(1).saturating_mul(1_000_000).saturating_add(created.counter);
         self.become_leader(epoch, fx);

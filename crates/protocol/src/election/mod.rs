@@ -224,7 +224,7 @@ pub enum Election {
     Service(Server),
 }
 
-type Fx<'a> = Effects<'a, Election>;
+type NodeEffects<'a> = Effects<'a, Election>;
 
 impl Protocol for Election {
     type Message = Message;
@@ -235,7 +235,7 @@ impl Protocol for Election {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let params = fx.params();
         let service = stable.service.clone().unwrap_or_default();
         if params.variant.uses_service() && params.service.ensemble().any(|server| server == fx.id()) {
@@ -249,7 +249,7 @@ impl Protocol for Election {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match (self, input) {
             (Self::Bully(bully), Input::Command { op, .. }) => {
                 fx.reply(op, Reply::Started);
@@ -312,7 +312,7 @@ impl Election {
 }
 
 /// Runs the node's embedded coordination server or client.
-fn with_service<R>(fx: &mut Fx<'_>, run: impl FnOnce(&mut coordination::Fx<'_>) -> R) -> R {
+fn with_service<R>(fx: &mut NodeEffects<'_>, run: impl FnOnce(&mut coordination::NodeEffects<'_>) -> R) -> R {
     let node_config = coordination::node_config(fx.node_config(), &fx.params().service);
     let wrap_stable = |service| Stable { service: Some(service), ..Stable::default() };
     fx.embed(&node_config, run, |effect| coordination::lift(effect, wrap_stable))

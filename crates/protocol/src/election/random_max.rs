@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Election, Fx, Rule};
+use super::{Election, NodeEffects, Rule};
 
 /// A participant in the highest-random-number algorithm. Nothing is persisted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -25,7 +25,7 @@ pub struct RandomMaxNode {
 
 impl RandomMaxNode {
     /// Picks and broadcasts a new number, both on first boot and after a crash.
-    pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(fx: &mut NodeEffects<'_>) -> Self {
         let number = fx.choose("number", fx.params().numbers).saturating_add(1);
         fx.note(Note::Drew { number });
         let should_broadcast = fx.params().is_enabled(Rule::Draw);
@@ -36,7 +36,7 @@ impl RandomMaxNode {
         Self { number, heard: VecMap::new(), has_decided: false, leader: None, leads: false }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Number { value } } => self.on_number(from, value, fx),
             Input::Message { body: Message::Heartbeat { leader, .. }, .. } if self.leader == Some(leader) => {
@@ -53,7 +53,7 @@ impl RandomMaxNode {
         }
     }
 
-    fn on_number(&mut self, from: NodeId, value: u32, fx: &mut Fx<'_>) {
+    fn on_number(&mut self, from: NodeId, value: u32, fx: &mut NodeEffects<'_>) {
         if self.has_decided {
             return;
         }
@@ -67,14 +67,14 @@ impl RandomMaxNode {
     }
 
     /// Applies the flawed `isLeader = mine >= theirs`, which overwrites the result of earlier comparisons.
-    fn compare_pairwise(&mut self, from: NodeId, value: u32, fx: &mut Fx<'_>) {
+    fn compare_pairwise(&mut self, from: NodeId, value: u32, fx: &mut NodeEffects<'_>) {
         let leader = if self.number >= value { fx.id() } else { from };
         self.set_leader(leader, fx);
         fx.note(Note::Overwrote { leader });
     }
 
     /// Picks the leader from the numbers received so far.
-    fn decide(&mut self, fx: &mut Fx<'_>) {
+    fn decide(&mut self, fx: &mut NodeEffects<'_>) {
         if self.has_decided {
             return;
         }
@@ -94,7 +94,7 @@ impl RandomMaxNode {
 
     /// Returns the highest known number and its owner. Unless ties are broken by id, each tied node picks
     /// itself.
-    fn highest_number(&self, fx: &Fx<'_>) -> (NodeId, u32) {
+    fn highest_number(&self, fx: &NodeEffects<'_>) -> (NodeId, u32) {
         let mine = (fx.id(), self.number);
         let by_id = fx.params().is_enabled(Rule::TiesById);
         let beats = |(id, number): (NodeId, u32), (best, best_number): (NodeId, u32)| {
@@ -104,12 +104,12 @@ impl RandomMaxNode {
         others.fold(mine, |best, other| if beats(other, best) { other } else { best })
     }
 
-    fn set_leader(&mut self, leader: NodeId, fx: &Fx<'_>) {
+    fn set_leader(&mut self, leader: NodeId, fx: &NodeEffects<'_>) {
         self.leader = Some(leader);
         self.leads = leader == fx.id();
     }
 
-    fn send_heartbeats(&self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&self, fx: &mut NodeEffects<'_>) {
         let leader = fx.id();
         for peer in fx.params().peers(leader) {
             fx.send(peer, Message::Heartbeat { epoch: 1, leader });

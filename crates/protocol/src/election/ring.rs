@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Election, Fx, RingOrder, Rule, Stable, StartMode};
+use super::{Election, NodeEffects, RingOrder, Rule, Stable, StartMode};
 
 /// The exclusive upper bound of the random part of a ring id.
 const RANDOM_ID_BOUND: u64 = 10_000;
@@ -29,7 +29,7 @@ pub struct Ring {
 }
 
 impl Ring {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let id = stable.ring_id.unwrap_or_else(|| initial_ring_id(fx));
         let epoch = stable.epoch.unwrap_or(0);
         let mut ring = Self { id, epoch, takes_part: false, leader: None, leads: false };
@@ -40,7 +40,7 @@ impl Ring {
         ring
     }
 
-    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Election>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Election { epoch, id }, .. } => self.on_election(epoch, id, fx),
             Input::Message { body: Message::Elected { epoch, id, leader }, .. } => {
@@ -62,23 +62,23 @@ impl Ring {
         }
     }
 
-    pub(super) fn start_election(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn start_election(&mut self, fx: &mut NodeEffects<'_>) {
         self.enter_epoch(self.epoch.saturating_add(1), fx);
         self.send_own_id(fx);
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_lazily(Stable { epoch: Some(self.epoch), ring_id: Some(self.id), ..Stable::default() });
     }
 
-    fn enter_epoch(&mut self, epoch: u32, fx: &mut Fx<'_>) {
+    fn enter_epoch(&mut self, epoch: u32, fx: &mut NodeEffects<'_>) {
         (self.epoch, self.takes_part, self.leader, self.leads) = (epoch, false, None, false);
         self.persist(fx);
         fx.cancel_timer(Timer::Detect);
         fx.cancel_timer(Timer::Heartbeat);
     }
 
-    fn send_own_id(&mut self, fx: &mut Fx<'_>) {
+    fn send_own_id(&mut self, fx: &mut NodeEffects<'_>) {
         self.takes_part = true;
         fx.note(Note::StartedRing { epoch: self.epoch, id: self.id });
         if fx.params().is_enabled(Rule::RingStart) {
@@ -86,7 +86,7 @@ impl Ring {
         }
     }
 
-    fn on_election(&mut self, epoch: u32, id: u32, fx: &mut Fx<'_>) {
+    fn on_election(&mut self, epoch: u32, id: u32, fx: &mut NodeEffects<'_>) {
         if epoch < self.epoch {
             return;
         }
@@ -109,7 +109,7 @@ impl Ring {
         }
     }
 
-    fn become_leader(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader(&mut self, fx: &mut NodeEffects<'_>) {
         if self.leads || !fx.params().is_enabled(Rule::RingWon) {
             return;
         }
@@ -119,7 +119,7 @@ impl Ring {
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    fn on_elected(&mut self, epoch: u32, id: u32, leader: NodeId, fx: &mut Fx<'_>) {
+    fn on_elected(&mut self, epoch: u32, id: u32, leader: NodeId, fx: &mut NodeEffects<'_>) {
         if epoch < self.epoch || leader == fx.id() {
             return;
         }
@@ -134,20 +134,20 @@ impl Ring {
         send_to_successor(Message::Elected { epoch, id, leader }, fx);
     }
 
-    fn on_heartbeat(&self, epoch: u32, leader: NodeId, fx: &mut Fx<'_>) {
+    fn on_heartbeat(&self, epoch: u32, leader: NodeId, fx: &mut NodeEffects<'_>) {
         if epoch == self.epoch && self.leader == Some(leader) && leader != fx.id() {
             fx.set_timer(Timer::Detect, fx.params().detect_us);
             send_to_successor(Message::Heartbeat { epoch, leader }, fx);
         }
     }
 
-    fn send_heartbeat(&self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&self, fx: &mut NodeEffects<'_>) {
         send_to_successor(Message::Heartbeat { epoch: self.epoch, leader: fx.id() }, fx);
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 }
 
-fn send_to_successor(body: Message, fx: &mut Fx<'_>) {
+fn send_to_successor(body: Message, fx: &mut NodeEffects<'_>) {
     let id = fx.id();
     let next =
         fx.params().participants().find(|other| *other > id).or_else(|| fx.params().participants().next());
@@ -158,7 +158,7 @@ fn send_to_successor(body: Message, fx: &mut Fx<'_>) {
 
 /// Returns the ring id for a node's first boot. A random id is sampled as a delay so that a search does not
 /// enumerate every arrangement.
-fn initial_ring_id(fx: &mut Fx<'_>) -> u32 {
+fn initial_ring_id(fx: &mut NodeEffects<'_>) -> u32 {
     let number = u32::from(fx.id().number());
     match fx.params().order {
         RingOrder::Ascending => number,

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Failover, Fx, Rule, Stable, WITNESS_ID};
+use super::{Failover, NodeEffects, Rule, Stable, WITNESS_ID};
 use crate::replication::Write;
 
 /// A write that awaits acknowledgement.
@@ -46,7 +46,7 @@ impl Client {
         Self { serial: stable.serial, serial_at_boot: stable.serial, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Write } => {
                 self.queue.push_back(op);
@@ -67,7 +67,7 @@ impl Client {
         }
     }
 
-    fn start_next_write(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_write(&mut self, fx: &mut NodeEffects<'_>) {
         if self.pending.is_some() {
             return;
         }
@@ -81,7 +81,7 @@ impl Client {
 
     /// Sends the pending write, or a lookup if the address has expired. A retry also falls back on the
     /// expired address.
-    fn send_request(&self, is_retry: bool, fx: &mut Fx<'_>) {
+    fn send_request(&self, is_retry: bool, fx: &mut NodeEffects<'_>) {
         let Some(PendingWrite { write, .. }) = self.pending else { return };
         if !self.is_fresh {
             fx.send(WITNESS_ID, Message::Lookup);
@@ -92,7 +92,7 @@ impl Client {
         fx.set_timer(Timer::Retry, fx.params().client_retry_us);
     }
 
-    fn on_address(&mut self, site: NodeId, fx: &mut Fx<'_>) {
+    fn on_address(&mut self, site: NodeId, fx: &mut NodeEffects<'_>) {
         (self.site, self.is_fresh) = (Some(site), true);
         if fx.params().is_enabled(Rule::LookUpAgain) {
             fx.set_timer(Timer::Ttl, fx.params().ttl_us);
@@ -100,7 +100,7 @@ impl Client {
         self.send_request(false, fx);
     }
 
-    fn on_written(&mut self, write: Write, fx: &mut Fx<'_>) {
+    fn on_written(&mut self, write: Write, fx: &mut NodeEffects<'_>) {
         let Some(pending) = self.pending.take_if(|pending| pending.write == write) else { return };
         self.last_acknowledged = Some(write);
         fx.cancel_timer(Timer::Retry);

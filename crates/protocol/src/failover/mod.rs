@@ -26,7 +26,7 @@ use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
-pub use site::{ActiveState, Outage, Site};
+pub use site::{ActiveState, FailoverMilestones, Site};
 pub use witness::Witness;
 
 use crate::replication::Log;
@@ -171,7 +171,7 @@ pub enum Failover {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Failover>;
+type NodeEffects<'a> = Effects<'a, Failover>;
 
 impl Protocol for Failover {
     type Message = Message;
@@ -182,7 +182,7 @@ impl Protocol for Failover {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(&stable)),
             WITNESS => Self::Witness(Witness::boot(&stable)),
@@ -190,7 +190,7 @@ impl Protocol for Failover {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Site(site) => site.handle(input, fx),
             Self::Witness(witness) => witness.handle(input, fx),

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Failover, FailoverTrigger, Fx, Rule, SITES, Stable, View, WITNESS_ID};
+use super::{Failover, FailoverTrigger, NodeEffects, Rule, SITES, Stable, View, WITNESS_ID};
 use crate::replication::{Log, Position, Record, Write};
 
 /// The maximum number of records per message.
@@ -36,7 +36,7 @@ pub struct ActiveState {
 
 /// The milestones of a failover on the surviving site's clock, in microseconds. 0 means not reached yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Outage {
+pub struct FailoverMilestones {
     /// The time of the last message from the peer.
     pub heard_us: u64,
     /// The time at which the peer was suspected.
@@ -70,7 +70,7 @@ pub struct Site {
     /// The local time of the last message from the peer.
     pub heard_us: u64,
     /// The milestones of the most recent failover.
-    pub outage: Outage,
+    pub outage: FailoverMilestones,
 }
 
 fn peer_of(site: NodeId) -> NodeId {
@@ -78,12 +78,12 @@ fn peer_of(site: NodeId) -> NodeId {
 }
 
 /// Returns the local time, clamped to at least 1 because 0 marks an unreached milestone.
-fn clock_us(fx: &mut Fx<'_>) -> u64 {
+fn clock_us(fx: &mut NodeEffects<'_>) -> u64 {
     fx.now_us().max(1)
 }
 
 impl Site {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let Stable { view, synced, log, .. } = stable;
         let end = log.end();
         let mut site = Self {
@@ -94,7 +94,7 @@ impl Site {
             leading: None,
             activation_requested: false,
             heard_us: clock_us(fx),
-            outage: Outage::default(),
+            outage: FailoverMilestones::default(),
         };
         if view.active == fx.id() {
             // The service is already running when a run begins.
@@ -111,7 +111,7 @@ impl Site {
         site
     }
 
-    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => {
                 if from == peer_of(fx.id()) {
@@ -131,7 +131,11 @@ impl Site {
                     // phase.
                     if !self.suspects_peer() {
                         let now_us = clock_us(fx);
-                        self.outage = Outage { heard_us: now_us, detected_us: now_us, ..Outage::default() };
+                        self.outage = FailoverMilestones {
+                            heard_us: now_us,
+                            detected_us: now_us,
+                            ..FailoverMilestones::default()
+                        };
                     }
                     self.claim(fx);
                 }
@@ -141,7 +145,7 @@ impl Site {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Write { write } => self.on_write(from, write, fx),
             Message::Replicate { view, since, prev, records } => {
@@ -164,14 +168,14 @@ impl Site {
         }
     }
 
-    fn persist(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, is_forced: bool, fx: &mut NodeEffects<'_>) {
         let (view, synced, log) = (self.view, self.synced, self.log.clone());
         fx.persist(Stable { view, synced, log, serial: 0 }, is_forced);
     }
 
     // Active site.
 
-    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
+    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &self.leading else {
             // The witness that directed the client here may have a newer view.
             fx.send(WITNESS_ID, Message::Lookup);
@@ -204,7 +208,7 @@ impl Site {
     }
 
     /// Sends the next batch of unsent records to the standby.
-    fn send_records(&mut self, fx: &mut Fx<'_>) {
+    fn send_records(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         let prev = self.log.position_at(leading.sent);
         let records = self.log.records_after(leading.sent, MAX_BATCH_LEN);
@@ -215,7 +219,7 @@ impl Site {
         );
     }
 
-    fn send_heartbeat(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         if let Some(flushed) = leading.flushed.filter(|flushed| *flushed < leading.resend_threshold)
             && fx.params().is_enabled(Rule::Resend)
@@ -231,7 +235,7 @@ impl Site {
         fx.set_timer(Timer::Beat, fx.params().heartbeat_us);
     }
 
-    fn on_ack(&mut self, flushed: u64, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, flushed: u64, fx: &mut NodeEffects<'_>) {
         let (view, end) = (self.view, self.log.end());
         let Some(leading) = &mut self.leading else { return };
         leading.flushed = leading.flushed.max(Some(flushed));
@@ -250,7 +254,7 @@ impl Site {
     }
 
     /// Rewinds replication to the last record that both logs may share.
-    fn on_log_mismatch(&mut self, last: Position, fx: &mut Fx<'_>) {
+    fn on_log_mismatch(&mut self, last: Position, fx: &mut NodeEffects<'_>) {
         let common = self.log.last_possible_match(last);
         if let Some(leading) = self.leading.as_mut().filter(|_| fx.params().is_enabled(Rule::Resend)) {
             leading.sent = common;
@@ -259,7 +263,7 @@ impl Site {
     }
 
     /// Acknowledges every write that is durable on both sites, or on this one if it runs alone.
-    fn acknowledge(&mut self, fx: &mut Fx<'_>) {
+    fn acknowledge(&mut self, fx: &mut NodeEffects<'_>) {
         let local_suffices = self.view.is_alone || !fx.params().is_enabled(Rule::BothSites);
         let Some(leading) = self.leading.as_mut().filter(|leading| leading.is_started) else { return };
         let replicated_lsn = leading.flushed.unwrap_or(0);
@@ -276,7 +280,7 @@ impl Site {
         }
     }
 
-    fn on_service_started(&mut self, fx: &mut Fx<'_>) {
+    fn on_service_started(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         leading.is_started = true;
         if self.outage.decided_us > 0 {
@@ -294,7 +298,7 @@ impl Site {
         since: u64,
         prev: Position,
         records: &[Record],
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if view < self.view {
             return fx.send(from, Message::Active { view: self.view });
@@ -328,7 +332,7 @@ impl Site {
     }
 
     /// Removes any records after `lsn`, which the active site does not have.
-    fn truncate_after(&mut self, lsn: u64, fx: &mut Fx<'_>) {
+    fn truncate_after(&mut self, lsn: u64, fx: &mut NodeEffects<'_>) {
         let records = self.log.end().saturating_sub(lsn);
         if records > 0 {
             self.log.truncate(lsn);
@@ -338,11 +342,11 @@ impl Site {
 
     // Failure detection and view changes.
 
-    fn record_peer_contact(&mut self, fx: &mut Fx<'_>) {
+    fn record_peer_contact(&mut self, fx: &mut NodeEffects<'_>) {
         self.heard_us = clock_us(fx);
         fx.set_timer(Timer::Detect, fx.params().detect_us);
         if !self.activation_requested && self.suspects_peer() {
-            self.outage = Outage::default();
+            self.outage = FailoverMilestones::default();
         }
     }
 
@@ -352,28 +356,32 @@ impl Site {
     }
 
     /// Returns whether this site should ask to continue alone.
-    fn should_claim(&self, fx: &Fx<'_>) -> bool {
+    fn should_claim(&self, fx: &NodeEffects<'_>) -> bool {
         self.suspects_peer() && (self.activation_requested || fx.params().decider == FailoverTrigger::Machine)
     }
 
     /// Requests the current view from the witness and schedules a retry.
-    fn request_view(&self, fx: &mut Fx<'_>) {
+    fn request_view(&self, fx: &mut NodeEffects<'_>) {
         fx.send(WITNESS_ID, Message::Lookup);
         fx.set_timer(Timer::Claim, fx.params().detect_us);
     }
 
     /// Repeats the claim, or else fetches the view: an unanswered claim may still have been granted.
-    fn retry_witness_request(&mut self, fx: &mut Fx<'_>) {
+    fn retry_witness_request(&mut self, fx: &mut NodeEffects<'_>) {
         if self.should_claim(fx) { self.claim(fx) } else { self.request_view(fx) }
     }
 
-    fn begin_outage(&mut self, fx: &mut Fx<'_>) {
+    fn begin_outage(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.suspects_peer() {
-            self.outage = Outage { heard_us: self.heard_us, detected_us: clock_us(fx), ..Outage::default() };
+            self.outage = FailoverMilestones {
+                heard_us: self.heard_us,
+                detected_us: clock_us(fx),
+                ..FailoverMilestones::default()
+            };
         }
     }
 
-    fn on_peer_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_peer_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         fx.note(Note::Missed { site: peer_of(fx.id()) });
         if self.leading.is_none() || !self.view.is_alone {
             self.begin_outage(fx);
@@ -388,7 +396,7 @@ impl Site {
     }
 
     /// Asks to continue alone, if this site is active with a standby or is an up-to-date standby.
-    fn claim(&mut self, fx: &mut Fx<'_>) {
+    fn claim(&mut self, fx: &mut NodeEffects<'_>) {
         let View { epoch, is_alone, .. } = self.view;
         let is_up_to_date = self.synced == epoch;
         let is_eligible = match self.leading {
@@ -406,7 +414,7 @@ impl Site {
     }
 
     /// Adopts `view` if it is newer, and assumes the role that it assigns.
-    fn adopt_view(&mut self, view: View, fx: &mut Fx<'_>) {
+    fn adopt_view(&mut self, view: View, fx: &mut NodeEffects<'_>) {
         if view <= self.view {
             return;
         }
@@ -432,7 +440,7 @@ impl Site {
         }
     }
 
-    fn become_active(&mut self, previous: Option<ActiveState>, fx: &mut Fx<'_>) {
+    fn become_active(&mut self, previous: Option<ActiveState>, fx: &mut NodeEffects<'_>) {
         let (View { epoch, is_alone, .. }, end) = (self.view, self.log.end());
         let was_active = previous.is_some();
         let ActiveState { is_started, waiting, .. } = previous.unwrap_or_default();

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Failover, Fx, Rule, SITES, Stable, View};
+use super::{Failover, NodeEffects, Rule, SITES, Stable, View};
 
 /// The state of the witness.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -21,7 +21,7 @@ impl Witness {
         Self { view: stable.view, claimant: None }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Decide) => {
@@ -34,7 +34,7 @@ impl Witness {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         let view = self.view;
         match body {
             Message::Lookup if from.is_client() => fx.send(from, Message::Address { site: view.active }),
@@ -58,7 +58,7 @@ impl Witness {
     ///
     /// The active site's claim is granted immediately. The standby's is granted if it is up to date and the
     /// active site does not respond in time.
-    fn on_claim(&mut self, from: NodeId, is_up_to_date: bool, is_planned: bool, fx: &mut Fx<'_>) {
+    fn on_claim(&mut self, from: NodeId, is_up_to_date: bool, is_planned: bool, fx: &mut NodeEffects<'_>) {
         let View { epoch, active, is_alone } = self.view;
         let is_eligible =
             if from == active { !is_alone } else { is_up_to_date || !fx.params().is_enabled(Rule::UpToDate) };
@@ -75,13 +75,13 @@ impl Witness {
         fx.send(active, Message::StillThere { epoch });
     }
 
-    fn grant_claim(&mut self, site: NodeId, fx: &mut Fx<'_>) {
+    fn grant_claim(&mut self, site: NodeId, fx: &mut NodeEffects<'_>) {
         self.install_view(self.view.next(site, true), fx);
         fx.note(Note::Decided { site, epoch: self.view.epoch });
     }
 
     /// Persists a view before announcing it, so that no epoch is issued twice.
-    fn install_view(&mut self, view: View, fx: &mut Fx<'_>) {
+    fn install_view(&mut self, view: View, fx: &mut NodeEffects<'_>) {
         (self.view, self.claimant) = (view, None);
         fx.cancel_timer(Timer::Decide);
         fx.persist_forced(Stable { view, ..Stable::default() });

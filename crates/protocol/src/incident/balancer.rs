@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{ConsoleEvent, Message, Reply, Service, Timer};
 use super::note::Note;
-use super::{Fx, IncidentNode, notify_console};
+use super::{IncidentNode, NodeEffects, notify_console};
 use crate::detector::monitor::{SpanStatus, Trace};
 
 /// The maximum number of traces buffered for the monitor.
@@ -48,7 +48,7 @@ pub struct Balancer {
 }
 
 impl Balancer {
-    pub(super) fn boot(last_number: u64, fx: &Fx<'_>) -> Self {
+    pub(super) fn boot(last_number: u64, fx: &NodeEffects<'_>) -> Self {
         let placement = fx.params().initial_placement();
         let hosts_running = |service: Service| {
             placement.iter().filter(|(_, job)| job.service == service).map(|(host, _)| *host).collect()
@@ -61,7 +61,7 @@ impl Balancer {
         }
     }
 
-    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Buy { number } } => {
                 self.start_attempt(Attempt { customer: from, number, shop: from, failed: Vec::new() }, fx);
@@ -86,7 +86,7 @@ impl Balancer {
         }
     }
 
-    fn start_attempt(&mut self, attempt: Attempt, fx: &mut Fx<'_>) {
+    fn start_attempt(&mut self, attempt: Attempt, fx: &mut NodeEffects<'_>) {
         let turn = self.turn as usize;
         self.turn = self.turn.wrapping_add(1);
         // Advance the stock once per cycle of shops, so that every pairing occurs.
@@ -103,7 +103,7 @@ impl Balancer {
     }
 
     /// Completes an attempt. The first failed span is the deepest, so it identifies the host to avoid.
-    fn complete_attempt(&mut self, number: u64, trace: Trace, fx: &mut Fx<'_>) {
+    fn complete_attempt(&mut self, number: u64, trace: Trace, fx: &mut NodeEffects<'_>) {
         let Some(mut attempt) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Try(number));
         let Some(&(host, span)) = trace.iter().find(|(_, span)| *span != SpanStatus::Ok) else {
@@ -124,7 +124,7 @@ impl Balancer {
         }
     }
 
-    fn send_response(&mut self, attempt: &Attempt, is_ok: bool, fx: &mut Fx<'_>) {
+    fn send_response(&mut self, attempt: &Attempt, is_ok: bool, fx: &mut NodeEffects<'_>) {
         *(if is_ok { &mut self.ok } else { &mut self.failed }) += 1;
         fx.send(attempt.customer, Message::Bought { number: attempt.number, is_ok });
     }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Command, ConsoleEvent, HealthReport, Message, OperatorAction, Reply, Timer};
 use super::note::Note;
-use super::{BALANCER_ID, Fx, IncidentNode, MONITOR_ID};
+use super::{BALANCER_ID, IncidentNode, MONITOR_ID, NodeEffects};
 
 /// A customer's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -23,7 +23,7 @@ pub struct Customer {
 }
 
 impl Customer {
-    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Buy } => {
                 self.last_number += 1;
@@ -41,7 +41,7 @@ impl Customer {
     }
 
     /// Completes a request. Late and duplicate responses are ignored.
-    fn complete_request(&mut self, number: u64, reply: Reply, fx: &mut Fx<'_>) {
+    fn complete_request(&mut self, number: u64, reply: Reply, fx: &mut NodeEffects<'_>) {
         let Some(op) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Patience(number));
         if reply == Reply::Bought {
@@ -95,7 +95,7 @@ pub struct Console {
 }
 
 impl Console {
-    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Report { report }, .. } => {
                 let is_new = self.report.as_ref().is_none_or(|(_, old)| old.written_us < report.written_us);
@@ -139,7 +139,7 @@ impl Console {
     }
 
     /// Sends the oldest pending action and retries until it is acknowledged.
-    fn send_next_action(&self, fx: &mut Fx<'_>) {
+    fn send_next_action(&self, fx: &mut NodeEffects<'_>) {
         match self.pending_actions.first_key_value() {
             Some((&number, &(_, order))) => {
                 fx.send(MONITOR_ID, Message::Order { number, order });

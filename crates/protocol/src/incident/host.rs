@@ -8,7 +8,7 @@ use super::message::{
     Command, ConsoleEvent, HostFault, Message, Replica, ReplicaPhase, Reply, Service, ServiceVersion, Timer,
 };
 use super::note::Note;
-use super::{Fx, IncidentNode, Stable, notify_console};
+use super::{IncidentNode, NodeEffects, Stable, notify_console};
 use crate::detector::monitor::SpanStatus;
 
 /// The cap on the back-off, as a multiple of its initial value. Kubernetes grows from 10 s to 300 s.
@@ -41,7 +41,7 @@ pub struct Host {
 }
 
 impl Host {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let mut host = Self { boot_count: stable.boot_count, ..Self::default() };
         match stable.job {
             // Replicas are already running when a run begins.
@@ -53,7 +53,7 @@ impl Host {
         host
     }
 
-    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { .. } | Input::Timer(_) if self.fault == Some(HostFault::Halt) => {}
             Input::Message { from, .. } if self.fault == Some(HostFault::Block(from)) => {}
@@ -103,13 +103,13 @@ impl Host {
         }
     }
 
-    fn assign_job(&mut self, job: Option<ServiceVersion>, fx: &mut Fx<'_>) {
+    fn assign_job(&mut self, job: Option<ServiceVersion>, fx: &mut NodeEffects<'_>) {
         self.replica = job.map(Replica::new);
         self.start_replica(fx);
     }
 
     /// Starts or restarts the replica, dropping all requests in progress.
-    fn start_replica(&mut self, fx: &mut Fx<'_>) {
+    fn start_replica(&mut self, fx: &mut NodeEffects<'_>) {
         self.open.clear();
         self.hangs = false;
         for timer in [Timer::Start, Timer::Bug, Timer::Backoff] {
@@ -121,7 +121,7 @@ impl Host {
         }
     }
 
-    fn on_replica_ready(&mut self, fx: &mut Fx<'_>) {
+    fn on_replica_ready(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(replica) = &mut self.replica else { return };
         replica.phase = ReplicaPhase::Ready;
         fx.note(Note::Ready { job: replica.job });
@@ -131,7 +131,7 @@ impl Host {
     }
 
     /// Crashes the replica and schedules a restart. Exponential back-off limits the cost of a crash loop.
-    fn crash_replica(&mut self, fx: &mut Fx<'_>) {
+    fn crash_replica(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(replica) = &mut self.replica else { return };
         let factor = 1_u64.checked_shl(replica.crashes).unwrap_or(MAX_BACKOFF_FACTOR).min(MAX_BACKOFF_FACTOR);
         replica.crashes = replica.crashes.saturating_add(1);
@@ -149,7 +149,7 @@ impl Host {
         service: Service,
         number: u64,
         call: PendingRequest,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) -> bool {
         let can_serve =
             self.replica.is_some_and(|replica| replica.is_ready() && replica.job.service == service);
@@ -161,7 +161,7 @@ impl Host {
         can_serve
     }
 
-    fn on_work_done(&mut self, number: u64, fx: &mut Fx<'_>) {
+    fn on_work_done(&mut self, number: u64, fx: &mut NodeEffects<'_>) {
         match self.open.get(&number).copied() {
             Some(PendingRequest { stock: Some(stock), .. }) => {
                 fx.send(stock, Message::Reserve { number });
@@ -176,7 +176,7 @@ impl Host {
     }
 
     /// Responds to the balancer once the call to the stock has completed or timed out.
-    fn on_stock_result(&mut self, number: u64, span: SpanStatus, fx: &mut Fx<'_>) {
+    fn on_stock_result(&mut self, number: u64, span: SpanStatus, fx: &mut NodeEffects<'_>) {
         let Some(PendingRequest { from, stock: Some(stock) }) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Call(number));
         let own_span = if span == SpanStatus::Ok { SpanStatus::Ok } else { SpanStatus::Failed };

@@ -33,7 +33,7 @@ pub use message::{
     Command, ConsoleEvent, HealthReport, HostFault, Message, OperatorAction, Replica, ReplicaPhase, Reply,
     Service, ServiceVersion, Timer,
 };
-pub use monitor::{HostStatus, Incident, Monitor};
+pub use monitor::{HostStatus, IncidentMilestones, Monitor};
 pub use note::Note;
 use serde::Serialize;
 
@@ -211,7 +211,7 @@ pub enum IncidentNode {
     Console(Console),
 }
 
-type Fx<'a> = Effects<'a, IncidentNode>;
+type NodeEffects<'a> = Effects<'a, IncidentNode>;
 
 impl Protocol for IncidentNode {
     type Message = Message;
@@ -222,7 +222,7 @@ impl Protocol for IncidentNode {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let initial_job = if stable.boot_count == 0 {
             fx.params().initial_placement().get(&fx.id()).copied()
         } else {
@@ -240,7 +240,7 @@ impl Protocol for IncidentNode {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Balancer(balancer) => balancer.handle(input, fx),
             Self::Monitor(monitor) => monitor.handle(input, fx),
@@ -252,7 +252,7 @@ impl Protocol for IncidentNode {
 }
 
 /// Sends a page or log entry to the console, if there is one.
-fn notify_console(news: ConsoleEvent, fx: &mut Fx<'_>) {
+fn notify_console(news: ConsoleEvent, fx: &mut NodeEffects<'_>) {
     if let Some(console) = fx.params().console {
         let written_us = fx.now_us();
         let body = if news.is_alert() {

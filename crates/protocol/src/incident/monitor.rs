@@ -10,8 +10,10 @@ use super::message::{
     ServiceVersion, Timer,
 };
 use super::note::Note;
-use super::{BALANCER_ID, Fx, IncidentNode, Params, Rule, colocated_replicas, hosts, notify_console};
-use crate::detector::monitor::{Localization, Trace, blame};
+use super::{
+    BALANCER_ID, IncidentNode, NodeEffects, Params, Rule, colocated_replicas, hosts, notify_console,
+};
+use crate::detector::monitor::{Localization, Trace, locate_root_cause};
 
 /// The number of crashes that counts as a crash loop.
 const CRASH_LOOP_THRESHOLD: u32 = 2;
@@ -50,7 +52,7 @@ impl HostStatus {
 
 /// The milestones of an incident on the monitor's clock, in microseconds. 0 means not reached yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Incident {
+pub struct IncidentMilestones {
     /// The time of the last healthy check.
     #[serde(rename = "well_us")]
     pub last_healthy_us: u64,
@@ -70,7 +72,7 @@ pub struct Incident {
     pub actions: Vec<(u64, OperatorAction)>,
 }
 
-impl Incident {
+impl IncidentMilestones {
     /// Returns whether the incident has been raised and not yet closed.
     pub const fn is_open(&self) -> bool {
         self.alerted_us > 0 && self.restored_us == 0
@@ -104,7 +106,7 @@ pub struct Monitor {
     #[serde(rename = "wait")]
     pub cooldown_checks: u32,
     /// The most recent incident.
-    pub incident: Incident,
+    pub incident: IncidentMilestones,
     /// The sequence number of the last operator action applied.
     #[serde(rename = "ordered")]
     pub last_action: u64,
@@ -113,13 +115,13 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    pub(super) fn boot(last_number: u64, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(last_number: u64, fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Check, fx.params().check_us);
         let hosts = hosts().map(|host| (host, HostStatus::default())).collect();
         Self { number: last_number, hosts, desired: fx.params().desired_jobs(), ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<IncidentNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Timer(Timer::Check) => self.send_probes(fx),
             Input::Timer(Timer::CheckTimeout) => self.on_check_timeout(fx),
@@ -158,7 +160,7 @@ impl Monitor {
         }
     }
 
-    fn send_probes(&mut self, fx: &mut Fx<'_>) {
+    fn send_probes(&mut self, fx: &mut NodeEffects<'_>) {
         self.number += 1;
         (self.traffic, self.traces) = ((0, 0), Vec::new());
         fx.send(BALANCER_ID, Message::Probe { number: self.number });
@@ -171,7 +173,7 @@ impl Monitor {
     }
 
     /// Evaluates a health check once its timeout has expired.
-    fn on_check_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_check_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         let hold = fx.params().hold;
         for status in self.hosts.values_mut().filter(|status| status.probe_pending) {
             status.probe_pending = false;
@@ -194,10 +196,10 @@ impl Monitor {
         } else if let Some(news) =
             culprit.filter(|_| self.bad_checks == hold).map(|host| self.alert_for(host))
         {
-            self.incident = Incident {
+            self.incident = IncidentMilestones {
                 last_healthy_us: self.last_healthy_us,
                 alerted_us: fx.now_us(),
-                ..Incident::default()
+                ..IncidentMilestones::default()
             };
             fx.note(Note::Alerted { news });
             notify_console(news, fx);
@@ -208,7 +210,7 @@ impl Monitor {
 
     /// Returns the likeliest root cause: an unresponsive host, else one in a crash loop, else the one that
     /// failed most requests.
-    fn locate_fault(&self, fx: &Fx<'_>) -> Option<NodeId> {
+    fn locate_fault(&self, fx: &NodeEffects<'_>) -> Option<NodeId> {
         let occupied =
             || self.hosts.iter().filter_map(|(host, status)| Some((*host, status, status.active_replica()?)));
         let silent = occupied().filter(|(host, status, _)| status.missed > 0 && self.muted != Some(*host));
@@ -218,7 +220,7 @@ impl Monitor {
             return Some(host);
         }
         let failed = if fx.params().is_enabled(Rule::FollowTraces) {
-            blame(&self.traces, Localization::Trace)
+            locate_root_cause(&self.traces, Localization::Trace)
         } else {
             // Blame the host that reported the error to the balancer.
             let reporters: Vec<Trace> = self
@@ -226,7 +228,7 @@ impl Monitor {
                 .iter()
                 .filter_map(|trace| trace.last().map(|outermost| vec![*outermost]))
                 .collect();
-            blame(&reporters, Localization::Trace)
+            locate_root_cause(&reporters, Localization::Trace)
         };
         failed.filter(|host| occupied().any(|(other, ..)| other == *host))
     }
@@ -243,7 +245,7 @@ impl Monitor {
         }
     }
 
-    fn advance_incident(&mut self, culprit: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn advance_incident(&mut self, culprit: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         self.cooldown_checks = self.cooldown_checks.saturating_sub(1);
         let now_us = fx.now_us();
         let is_conclusive = |host: &NodeId| {
@@ -263,7 +265,7 @@ impl Monitor {
             }
             Some(_) => self.incident.recovered_us = 0,
             None if self.incident.located_us == 0 => {
-                self.incident = Incident::default();
+                self.incident = IncidentMilestones::default();
                 fx.note(Note::Passed);
                 notify_console(ConsoleEvent::Over, fx);
             }
@@ -285,7 +287,7 @@ impl Monitor {
 
     /// Replaces an unresponsive host. Otherwise restarts the replica, or moves it if a restart has not
     /// helped.
-    fn remediate(&mut self, host: NodeId, fx: &mut Fx<'_>) {
+    fn remediate(&mut self, host: NodeId, fx: &mut NodeEffects<'_>) {
         let (hold, replaces) = (fx.params().hold, fx.params().is_enabled(Rule::Replace));
         let has_spare_host = self.hosts.values().any(|status| status.missed == 0 && status.replica.is_none());
         let Some(status) = self.hosts.get_mut(&host) else { return };
@@ -305,7 +307,7 @@ impl Monitor {
     }
 
     /// Restarts a replica and takes it out of rotation until it is ready.
-    fn restart(&mut self, host: NodeId, fx: &mut Fx<'_>) {
+    fn restart(&mut self, host: NodeId, fx: &mut NodeEffects<'_>) {
         if let Some(replica) = self.hosts.get_mut(&host).and_then(|status| status.replica.as_mut()) {
             replica.phase = ReplicaPhase::Starting;
         }
@@ -313,7 +315,7 @@ impl Monitor {
         fx.send(host, Message::Restart);
     }
 
-    fn apply_action(&mut self, order: OperatorAction, fx: &mut Fx<'_>) {
+    fn apply_action(&mut self, order: OperatorAction, fx: &mut NodeEffects<'_>) {
         fx.note(Note::Obeyed { order });
         let is_open = self.incident.is_open() && self.incident.recovered_us == 0;
         if is_open && self.incident.actions.len() < MAX_RECORDED_ACTIONS {
@@ -332,7 +334,7 @@ impl Monitor {
             OperatorAction::Dismiss => {
                 let silent = self.hosts.iter().filter(|(_, status)| status.missed > 0);
                 self.muted = silent.max_by_key(|(_, status)| status.missed).map(|(host, _)| *host);
-                (self.incident, self.bad_checks) = (Incident::default(), 0);
+                (self.incident, self.bad_checks) = (IncidentMilestones::default(), 0);
             }
         }
         self.reconcile(fx);
@@ -340,7 +342,7 @@ impl Monitor {
     }
 
     /// Places missing replicas, and stops a surplus one once enough others are ready.
-    fn reconcile(&mut self, fx: &mut Fx<'_>) {
+    fn reconcile(&mut self, fx: &mut NodeEffects<'_>) {
         let mut jobs = self.desired.clone();
         jobs.extend(self.hosts.values().filter_map(HostStatus::active_replica).map(|replica| replica.job));
         faultscope_core::collections::sort(&mut jobs);
@@ -388,7 +390,7 @@ impl Monitor {
         &self,
         service: Service,
         placed: &VecMap<NodeId, ServiceVersion>,
-        fx: &Fx<'_>,
+        fx: &NodeEffects<'_>,
     ) -> Option<NodeId> {
         let is_free = |host: NodeId, may_be_drained: bool| {
             self.hosts.get(&host).is_some_and(|status| {
@@ -400,7 +402,7 @@ impl Monitor {
         pick(false).or_else(|| pick(true))
     }
 
-    fn assign_job(&mut self, host: NodeId, job: Option<ServiceVersion>, fx: &mut Fx<'_>) {
+    fn assign_job(&mut self, host: NodeId, job: Option<ServiceVersion>, fx: &mut NodeEffects<'_>) {
         if let Some(status) = self.hosts.get_mut(&host) {
             (status.replica, status.restarts, status.is_drained) = (job.map(Replica::new), 0, false);
         }
@@ -420,7 +422,7 @@ impl Monitor {
     }
 
     /// Sends the routing table to the balancer and a report to the console.
-    fn publish(&self, fx: &mut Fx<'_>) {
+    fn publish(&self, fx: &mut NodeEffects<'_>) {
         let hosts_serving = |service| {
             self.hosts.iter().filter(|(_, status)| status.serves(service)).map(|(host, _)| *host).collect()
         };

@@ -67,7 +67,7 @@ fn dead_host_is_masked_located_and_replaced() {
         assert_eq!(count_failed_purchases(&mut cluster, 3_000_000) == 0, is_masked);
         assert!(cluster.has_note(MONITOR_ID, Note::Located { host: n(3) }));
         assert!(cluster.has_note(MONITOR_ID, Note::Whole));
-        let Incident { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
+        let IncidentMilestones { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
             monitor(&cluster).incident.clone();
         assert!(last_healthy_us < alerted_us && alerted_us < located_us, "{:?}", monitor(&cluster).incident);
         assert!(located_us < recovered_us && recovered_us < restored_us);

@@ -13,10 +13,10 @@ use faultscope_core::collections::VecSet;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Message, Owner, Reply, StoreCommand, Timer};
+use super::message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
 use super::session::LockSession;
-use super::{Fx, Lock, Rule, Variant};
+use super::{Lock, NodeEffects, Rule, Variant};
 use crate::coordination;
 
 /// The phase of an increment.
@@ -74,7 +74,7 @@ pub struct Client {
     /// IDs of queued commands, oldest first.
     pub queue: VecDeque<u64>,
     /// The attempt under which the client believes it holds the lock.
-    pub holding: Option<Owner>,
+    pub holding: Option<LockAttemptId>,
     /// The fencing token of the held lock.
     pub token: Option<u64>,
     /// Number of acknowledged increments.
@@ -88,7 +88,7 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(stable: &coordination::Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &coordination::Stable, fx: &mut NodeEffects<'_>) -> Self {
         let primary = fx.params().initial_primary(fx.id());
         let service = fx.params().variant.uses_service().then(|| LockSession::boot(stable, fx));
         Self {
@@ -103,7 +103,7 @@ impl Client {
         }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Increment } => {
                 self.queue.push_back(op);
@@ -127,15 +127,15 @@ impl Client {
     }
 
     /// Returns the ID of the current attempt, if any.
-    pub fn owner(&self, id: NodeId) -> Option<Owner> {
-        self.job.as_ref().map(|job| Owner { client: id, op: job.op, attempt: job.attempt })
+    pub fn owner(&self, id: NodeId) -> Option<LockAttemptId> {
+        self.job.as_ref().map(|job| LockAttemptId { client: id, op: job.op, attempt: job.attempt })
     }
 
     pub(super) fn phase(&self) -> Option<Phase> {
         self.job.as_ref().map(|job| job.phase)
     }
 
-    fn next_job(&mut self, fx: &mut Fx<'_>) {
+    fn next_job(&mut self, fx: &mut NodeEffects<'_>) {
         if self.job.is_some() {
             return;
         }
@@ -156,7 +156,7 @@ impl Client {
     // Acquiring the lock
 
     /// Begins the next attempt.
-    fn start_attempt(&mut self, fx: &mut Fx<'_>) {
+    fn start_attempt(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut().filter(|job| job.phase == Phase::Waiting) else { return };
         job.attempt = job.attempt.saturating_add(1);
         job.token = None;
@@ -174,7 +174,7 @@ impl Client {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Answer { owner, asked, is_ok, token } if Some(owner) == self.owner(fx.id()) => {
                 self.on_store_response(from, asked, is_ok, token, fx);
@@ -199,7 +199,7 @@ impl Client {
         command: StoreCommand,
         is_ok: bool,
         token: Option<u64>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.phase() == Some(Phase::Acquiring) && fx.is_overdue(&Timer::Lease) {
             fx.cancel_timer(Timer::Lease);
@@ -224,7 +224,7 @@ impl Client {
     }
 
     /// Counts a Redlock master's response, and acts once a majority has granted or denied.
-    fn on_vote(&mut self, from: NodeId, is_ok: bool, fx: &mut Fx<'_>) {
+    fn on_vote(&mut self, from: NodeId, is_ok: bool, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let Some(job) = self.job.as_mut() else { return };
         if is_ok {
@@ -234,7 +234,7 @@ impl Client {
         };
         let skips_quorum = is_ok && !params.is_enabled(Rule::NoMajority);
         if skips_quorum || params.is_majority(job.granted.len()) {
-            let owner = Owner { client: fx.id(), op: job.op, attempt: job.attempt };
+            let owner = LockAttemptId { client: fx.id(), op: job.op, attempt: job.attempt };
             fx.note(Note::Granted { owner, token: None });
             self.on_grant(None, fx);
         } else if params.is_majority(job.denied.len()) {
@@ -242,7 +242,7 @@ impl Client {
         }
     }
 
-    pub(super) fn on_grant(&mut self, token: Option<u64>, fx: &mut Fx<'_>) {
+    pub(super) fn on_grant(&mut self, token: Option<u64>, fx: &mut NodeEffects<'_>) {
         let Some(owner) = self.owner(fx.id()).filter(|_| self.phase() == Some(Phase::Acquiring)) else {
             return;
         };
@@ -251,27 +251,27 @@ impl Client {
         self.enter_critical_section(token, fx);
     }
 
-    fn enter_critical_section(&mut self, token: Option<u64>, fx: &mut Fx<'_>) {
+    fn enter_critical_section(&mut self, token: Option<u64>, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut() else { return };
         job.token = token;
         self.enter_phase(Phase::Reading, fx);
     }
 
     /// Abandons a Redlock attempt and unlocks every master, including those that did not respond.
-    fn abandon_redlock_attempt(&mut self, fx: &mut Fx<'_>) {
+    fn abandon_redlock_attempt(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(owner) = self.owner(fx.id()) else { return };
         fx.note(Note::NoMajority { owner });
         self.unlock_all(fx);
         self.back_off(fx);
     }
 
-    fn unlock_all(&self, fx: &mut Fx<'_>) {
+    fn unlock_all(&self, fx: &mut NodeEffects<'_>) {
         let Some(owner) = self.owner(fx.id()) else { return };
         fx.params().stores().for_each(|master| fx.send(master, Message::DelIfMine { owner }));
     }
 
     /// Schedules the next attempt after a random delay.
-    pub(super) fn back_off(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn back_off(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut() else { return };
         job.phase = Phase::Waiting;
         fx.cancel_timer(Timer::Retry);
@@ -283,7 +283,7 @@ impl Client {
 
     // Critical section
 
-    fn on_value(&mut self, value: u64, fx: &mut Fx<'_>) {
+    fn on_value(&mut self, value: u64, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut().filter(|job| job.phase == Phase::Reading) else { return };
         (job.read, job.phase) = (value, Phase::Working);
         fx.cancel_timer(Timer::Retry);
@@ -293,13 +293,13 @@ impl Client {
         }
     }
 
-    fn on_work_done(&mut self, fx: &mut Fx<'_>) {
+    fn on_work_done(&mut self, fx: &mut NodeEffects<'_>) {
         if self.phase() == Some(Phase::Working) {
             self.enter_phase(Phase::Writing, fx);
         }
     }
 
-    fn on_written(&mut self, value: u64, fx: &mut Fx<'_>) {
+    fn on_written(&mut self, value: u64, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_ref().filter(|job| job.phase == Phase::Writing) else { return };
         fx.reply(job.op, Reply::Incremented { value });
         self.done += 1;
@@ -307,7 +307,7 @@ impl Client {
     }
 
     /// Retries after being fenced: the resource has seen a later grant and did not apply the request.
-    fn on_fenced(&mut self, highest_token: u64, fx: &mut Fx<'_>) {
+    fn on_fenced(&mut self, highest_token: u64, fx: &mut NodeEffects<'_>) {
         let is_waiting = matches!(self.phase(), Some(Phase::Reading | Phase::Writing));
         let Some(owner) = self.owner(fx.id()).filter(|_| is_waiting) else { return };
         (self.holding, self.token) = (None, None);
@@ -317,7 +317,7 @@ impl Client {
     }
 
     /// Handles lease expiry on the local clock.
-    fn on_lease_expired(&mut self, fx: &mut Fx<'_>) {
+    fn on_lease_expired(&mut self, fx: &mut NodeEffects<'_>) {
         let (Some(owner), Some(phase)) = (self.owner(fx.id()), self.phase()) else { return };
         if self.holding.take().is_some() {
             fx.note(Note::LeaseEnded { owner });
@@ -343,7 +343,7 @@ impl Client {
 
     // Releasing the lock
 
-    fn release(&mut self, fx: &mut Fx<'_>) {
+    fn release(&mut self, fx: &mut NodeEffects<'_>) {
         let suspended = self.service.as_mut().and_then(|service| service.in_jeopardy.take());
         if let Some(owner) = self.holding.take().or(suspended) {
             fx.note(Note::LetGo { owner });
@@ -369,7 +369,7 @@ impl Client {
         }
     }
 
-    pub(super) fn on_released(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_released(&mut self, fx: &mut NodeEffects<'_>) {
         // Ignore unless the job has just finished writing or is waiting for its release.
         if !matches!(self.phase(), Some(Phase::Releasing | Phase::Writing)) || self.holding.is_some() {
             return;
@@ -380,7 +380,7 @@ impl Client {
         self.next_job(fx);
     }
 
-    fn release_message(&self, owner: Owner, fx: &Fx<'_>) -> Message {
+    fn release_message(&self, owner: LockAttemptId, fx: &NodeEffects<'_>) -> Message {
         match fx.params().variant {
             Variant::LocalMutex => Message::Unlock { owner },
             Variant::SetExFirst => Message::Del { owner },
@@ -391,13 +391,13 @@ impl Client {
 
     // Requests and retries
 
-    pub(super) fn enter_phase(&mut self, phase: Phase, fx: &mut Fx<'_>) {
+    pub(super) fn enter_phase(&mut self, phase: Phase, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut() else { return };
         (job.phase, job.timeouts) = (phase, 0);
         self.send_request(fx);
     }
 
-    fn send_request(&self, fx: &mut Fx<'_>) {
+    fn send_request(&self, fx: &mut NodeEffects<'_>) {
         let Some(owner) = self.owner(fx.id()) else { return };
         let params = fx.params();
         if self.phase() == Some(Phase::Acquiring) && params.variant == Variant::Redlock {
@@ -411,7 +411,7 @@ impl Client {
     }
 
     /// Returns the current phase's request and its recipient.
-    fn current_request(&self, owner: Owner, fx: &Fx<'_>) -> Option<(NodeId, Message)> {
+    fn current_request(&self, owner: LockAttemptId, fx: &NodeEffects<'_>) -> Option<(NodeId, Message)> {
         let (params, job) = (fx.params(), self.job.as_ref()?);
         let fencing_token = job.token;
         let service = match params.variant {
@@ -438,14 +438,14 @@ impl Client {
     }
 
     /// Returns the primary, or rotates through the other stores after repeated timeouts.
-    fn target_store(&self, timeouts: u32, fx: &Fx<'_>) -> NodeId {
+    fn target_store(&self, timeouts: u32, fx: &NodeEffects<'_>) -> NodeId {
         let stores: Vec<NodeId> = fx.params().stores().collect();
         let index = stores.iter().position(|&store| store == self.primary).unwrap_or(0);
         let offset = timeouts.saturating_sub(1) as usize;
         (index + offset).checked_rem(stores.len()).map_or(self.primary, |index| stores[index])
     }
 
-    fn on_retry_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_retry_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut() else { return };
         if job.phase == Phase::Acquiring && fx.params().variant == Variant::Redlock {
             return self.abandon_redlock_attempt(fx);
@@ -454,7 +454,7 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn on_primary(&mut self, epoch: u32, primary: NodeId, fx: &mut Fx<'_>) {
+    fn on_primary(&mut self, epoch: u32, primary: NodeId, fx: &mut NodeEffects<'_>) {
         let is_newer = epoch > self.epoch;
         if !is_newer {
             return;

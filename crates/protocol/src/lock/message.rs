@@ -12,7 +12,7 @@ use crate::coordination;
 /// The ID of one attempt to acquire the lock. It is a readable substitute for the random value used with
 /// Redis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Owner {
+pub struct LockAttemptId {
     /// The requesting client.
     pub client: NodeId,
     /// The ID of the increment command.
@@ -21,7 +21,7 @@ pub struct Owner {
     pub attempt: u32,
 }
 
-impl Owner {
+impl LockAttemptId {
     /// Parses the `client.op.attempt` form stored in znodes.
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split('.');
@@ -30,7 +30,7 @@ impl Owner {
     }
 }
 
-impl fmt::Display for Owner {
+impl fmt::Display for LockAttemptId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}.{}", self.client, self.op, self.attempt)
     }
@@ -54,31 +54,31 @@ pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
         /// The value to store.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The key's time to live, or `None` for no expiry.
         ttl_us: Option<u64>,
     },
     /// Set the key unconditionally: `SETEX`.
     SetEx {
         /// The value to store.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The key's time to live.
         ttl_us: u64,
     },
     /// Remove the key regardless of its owner: `DEL`.
     Del {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Remove the key if it has this value: the compare-and-delete script.
     DelIfMine {
         /// The expected value.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// A store's response to a command.
     Answer {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The command being answered.
         asked: StoreCommand,
         /// Whether the command took effect.
@@ -108,41 +108,41 @@ pub enum Message {
     /// Acquire a machine-local mutex.
     Lock {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// The mutex was granted.
     Locked {
         /// The new holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Release a machine-local mutex.
     Unlock {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// The release is acknowledged.
     Unlocked {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Read the resource's value.
     Read {
         /// The reader.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The fencing token, if reads are fenced.
         token: Option<u64>,
     },
     /// The response to a read.
     Value {
         /// The reader.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The current counter value.
         value: u64,
     },
     /// Set the resource's value.
     Write {
         /// The writer.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The fencing token, in variants that issue them.
         token: Option<u64>,
         /// The new counter value.
@@ -151,14 +151,14 @@ pub enum Message {
     /// The write is acknowledged.
     Written {
         /// The writer.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The value written.
         value: u64,
     },
     /// The resource rejected a request with a stale fencing token.
     Refused {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The highest token the resource has seen.
         highest_token: u64,
     },

@@ -29,7 +29,7 @@ use std::sync::Arc;
 
 pub use client::{Client, PendingIncrement, Phase};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
-pub use message::{Command, Message, Owner, Reply, StoreCommand, Timer};
+pub use message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
 pub use mutex::Mutex;
 pub use note::Note;
 pub use resource::Resource;
@@ -256,7 +256,7 @@ pub enum Lock {
     Service(Server),
 }
 
-type Fx<'a> = Effects<'a, Lock>;
+type NodeEffects<'a> = Effects<'a, Lock>;
 
 impl Protocol for Lock {
     type Message = Message;
@@ -267,7 +267,7 @@ impl Protocol for Lock {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id().is_client() {
             return Self::Client(Client::boot(&stable.into_service(), fx));
         }
@@ -282,7 +282,7 @@ impl Protocol for Lock {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Resource(resource) => resource.handle(input, fx),
             Self::Store(store) => store.handle(input, fx),
@@ -303,7 +303,7 @@ impl Protocol for Lock {
 }
 
 /// Runs embedded coordination code and lifts its effects into `fx`.
-fn with_service<R>(fx: &mut Fx<'_>, run: impl FnOnce(&mut Effects<'_, Coordination>) -> R) -> R {
+fn with_service<R>(fx: &mut NodeEffects<'_>, run: impl FnOnce(&mut Effects<'_, Coordination>) -> R) -> R {
     let node_config = coordination::node_config(fx.node_config(), &fx.params().service);
     fx.embed(&node_config, run, |effect| coordination::lift(effect, Stable::Service))
 }

@@ -5,21 +5,21 @@ use std::collections::VecDeque;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Message, Owner, Reply};
+use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
-use super::{Fx, Lock};
+use super::{Lock, NodeEffects};
 
 /// The volatile state of a mutex.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Mutex {
     /// The current holder, if any.
-    pub holder: Option<Owner>,
+    pub holder: Option<LockAttemptId>,
     /// Waiters in arrival order.
-    pub queue: VecDeque<Owner>,
+    pub queue: VecDeque<LockAttemptId>,
 }
 
 impl Mutex {
-    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Lock { owner } } => self.lock(from, owner, fx),
             Input::Message { from, body: Message::Unlock { owner } } => self.unlock(from, owner, fx),
@@ -28,7 +28,7 @@ impl Mutex {
         }
     }
 
-    fn lock(&mut self, from: NodeId, owner: Owner, fx: &mut Fx<'_>) {
+    fn lock(&mut self, from: NodeId, owner: LockAttemptId, fx: &mut NodeEffects<'_>) {
         if self.holder == Some(owner) {
             return fx.send(from, Message::Locked { owner });
         }
@@ -46,7 +46,7 @@ impl Mutex {
         self.grant_next(fx);
     }
 
-    fn unlock(&mut self, from: NodeId, owner: Owner, fx: &mut Fx<'_>) {
+    fn unlock(&mut self, from: NodeId, owner: LockAttemptId, fx: &mut NodeEffects<'_>) {
         if self.holder == Some(owner) {
             self.holder = None;
             fx.note(Note::Released { owner, whose: owner });
@@ -55,7 +55,7 @@ impl Mutex {
         self.grant_next(fx);
     }
 
-    fn grant_next(&mut self, fx: &mut Fx<'_>) {
+    fn grant_next(&mut self, fx: &mut NodeEffects<'_>) {
         if self.holder.is_some() {
             return;
         }

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::message::Owner;
+use super::message::LockAttemptId;
 use crate::coordination;
 
 /// An observable protocol event.
@@ -12,72 +12,72 @@ pub enum Note {
     /// The lock was granted. In Redlock only the client can determine this.
     Granted {
         /// The new holder.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The fencing token, in variants that issue them.
         token: Option<u64>,
     },
     /// A Redlock master set its key.
     MasterGranted {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// A store denied the lock because the key exists.
     Denied {
         /// The requester.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The key's current owner.
-        holder: Owner,
+        holder: LockAttemptId,
     },
     /// A store set the key unconditionally.
     Overwrote {
         /// The key's new owner.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Too few masters granted in time.
     NoMajority {
         /// The failed attempt.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// The service freed the lock.
     Released {
         /// The requester of the release.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The holder whose lock was released.
-        whose: Owner,
+        whose: LockAttemptId,
     },
     /// A store removed the key after its TTL elapsed.
     Expired {
         /// The former holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// A client began acting as the lock holder.
     Acquired {
         /// The successful attempt.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The fencing token, in variants that issue them.
         token: Option<u64>,
     },
     /// A client finished its increment and stopped acting as the holder.
     LetGo {
         /// The former holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// A client stopped acting as the holder because its lease expired.
     LeaseEnded {
         /// The former holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// A client learned that the resource has fenced it.
     TooLate {
         /// The stale holder.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The highest token that the resource has seen.
         highest_token: u64,
     },
     /// The resource set the counter.
     Accepted {
         /// The writer.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The value written.
         value: u64,
         /// The write's fencing token, if any.
@@ -86,7 +86,7 @@ pub enum Note {
     /// The resource refused a token that is lower than one it has seen.
     Fenced {
         /// The stale holder.
-        owner: Owner,
+        owner: LockAttemptId,
         /// The rejected token.
         token: u64,
         /// The highest token that the resource has seen.
@@ -97,7 +97,7 @@ pub enum Note {
         /// The new failover epoch.
         epoch: u32,
         /// The lock holder according to the state replicated so far.
-        holder: Option<Owner>,
+        holder: Option<LockAttemptId>,
     },
     /// A primary learned of a later failover.
     SteppedDown {
@@ -107,17 +107,17 @@ pub enum Note {
     /// A store restarted from its disk.
     StoreRestarted {
         /// The lock holder in the recovered state.
-        holder: Option<Owner>,
+        holder: Option<LockAttemptId>,
     },
     /// Chubby: a client suspended its critical section because its session is in doubt.
     Jeopardy {
         /// The suspended holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Chubby: a session in jeopardy was confirmed alive.
     Safe {
         /// The resuming holder.
-        owner: Owner,
+        owner: LockAttemptId,
     },
     /// Chubby: the previous holder failed, so the lock is withheld while its requests drain.
     LockDelay,

@@ -4,10 +4,10 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Message, Owner, Reply};
+use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
 use super::stable_storage::Stable;
-use super::{Fx, Lock, Rule};
+use super::{Lock, NodeEffects, Rule};
 
 /// The resource's state, all of which is persistent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -19,13 +19,13 @@ pub struct Resource {
     /// The highest fencing token seen.
     pub highest_token: u64,
     /// The author of the last accepted write.
-    pub last_writer: Option<Owner>,
+    pub last_writer: Option<LockAttemptId>,
     /// The command ID and value of each client's last write, used for deduplication.
     pub applied: VecMap<NodeId, (u64, u64)>,
 }
 
 impl Resource {
-    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Read { owner, token } } => {
                 self.on_read(from, owner, token, fx);
@@ -38,7 +38,7 @@ impl Resource {
         }
     }
 
-    fn on_read(&mut self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) {
+    fn on_read(&mut self, from: NodeId, owner: LockAttemptId, token: Option<u64>, fx: &mut NodeEffects<'_>) {
         if self.reject_if_stale(from, owner, token, fx) {
             return;
         }
@@ -48,7 +48,14 @@ impl Resource {
         fx.send(from, Message::Value { owner, value: self.counter });
     }
 
-    fn on_write(&mut self, from: NodeId, owner: Owner, token: Option<u64>, value: u64, fx: &mut Fx<'_>) {
+    fn on_write(
+        &mut self,
+        from: NodeId,
+        owner: LockAttemptId,
+        token: Option<u64>,
+        value: u64,
+        fx: &mut NodeEffects<'_>,
+    ) {
         match self.applied.get(&owner.client) {
             Some(&(op, value)) if op == owner.op => return fx.send(from, Message::Written { owner, value }),
             Some(&(op, _)) if op > owner.op => return,
@@ -68,7 +75,13 @@ impl Resource {
     }
 
     /// Rejects the request and returns true if `token` is stale.
-    fn reject_if_stale(&self, from: NodeId, owner: Owner, token: Option<u64>, fx: &mut Fx<'_>) -> bool {
+    fn reject_if_stale(
+        &self,
+        from: NodeId,
+        owner: LockAttemptId,
+        token: Option<u64>,
+        fx: &mut NodeEffects<'_>,
+    ) -> bool {
         let highest_token = self.highest_token;
         let Some(token) = token.filter(|&token| token < highest_token && fx.params().is_enabled(Rule::Fence))
         else {

@@ -13,9 +13,9 @@ use faultscope_core::Input;
 use serde::Serialize;
 
 use super::client::{Client, Phase};
-use super::message::{Owner, Reply, Timer};
+use super::message::{LockAttemptId, Reply, Timer};
 use super::note::Note;
-use super::{Fx, Rule, Variant, with_service};
+use super::{NodeEffects, Rule, Variant, with_service};
 use crate::coordination::{self, ClientOperation, Coordination, Event, OpResult, Precondition, Stable};
 
 /// Path of the parent of all lock znodes.
@@ -64,13 +64,13 @@ pub struct LockSession {
     /// Path of the watched znode.
     pub watching: Option<String>,
     /// Chubby: the grant suspended while the session is in doubt.
-    pub in_jeopardy: Option<Owner>,
+    pub in_jeopardy: Option<LockAttemptId>,
     /// Pending forced releases, as (request serial number, command ID).
     pub releases: Vec<(u64, u64)>,
 }
 
 impl LockSession {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         Self {
             client: with_service(fx, |fx| coordination::Client::boot(stable, fx)),
             step: RecipeStep::Idle,
@@ -82,17 +82,17 @@ impl LockSession {
         }
     }
 
-    fn submit(&mut self, op: ClientOperation, fx: &mut Fx<'_>) -> u64 {
+    fn submit(&mut self, op: ClientOperation, fx: &mut NodeEffects<'_>) -> u64 {
         with_service(fx, |fx| self.client.submit(op, fx))
     }
 
     /// Submits `op` and enters `step` to await its result.
-    fn start_step(&mut self, step: RecipeStep, op: ClientOperation, fx: &mut Fx<'_>) {
+    fn start_step(&mut self, step: RecipeStep, op: ClientOperation, fx: &mut NodeEffects<'_>) {
         self.request = Some(self.submit(op, fx));
         self.step = step;
     }
 
-    fn create(&mut self, owner: Owner, fx: &mut Fx<'_>) {
+    fn create(&mut self, owner: LockAttemptId, fx: &mut NodeEffects<'_>) {
         if self.client.session().is_none() {
             self.step = RecipeStep::Opening;
             return;
@@ -107,7 +107,7 @@ impl LockSession {
         self.start_step(RecipeStep::Creating, op, fx);
     }
 
-    fn list(&mut self, fx: &mut Fx<'_>) {
+    fn list(&mut self, fx: &mut NodeEffects<'_>) {
         let watch = fx.params().watches_all;
         self.start_step(
             RecipeStep::Listing,
@@ -116,12 +116,12 @@ impl LockSession {
         );
     }
 
-    fn watch(&mut self, path: String, fx: &mut Fx<'_>) {
+    fn watch(&mut self, path: String, fx: &mut NodeEffects<'_>) {
         self.watching = Some(path.clone());
         self.start_step(RecipeStep::Watching, ClientOperation::Exists { path, watch: true }, fx);
     }
 
-    fn increment_generation(&mut self, fx: &mut Fx<'_>) {
+    fn increment_generation(&mut self, fx: &mut NodeEffects<'_>) {
         let (path, data) = (LOCK_ROOT.to_owned(), "held".to_owned());
         self.start_step(
             RecipeStep::Numbering,
@@ -131,7 +131,7 @@ impl LockSession {
     }
 
     /// Deletes the client's znode, if any, and returns whether a response is pending.
-    fn delete(&mut self, fx: &mut Fx<'_>) -> bool {
+    fn delete(&mut self, fx: &mut NodeEffects<'_>) -> bool {
         let Some(path) = self.znode.take() else { return false };
         if fx.params().variant == Variant::Chubby {
             let (path, data) = (LOCK_ROOT.to_owned(), "free".to_owned());
@@ -142,7 +142,7 @@ impl LockSession {
     }
 
     /// Deletes the client's znode without awaiting the response.
-    fn clean_up(&mut self, fx: &mut Fx<'_>) {
+    fn clean_up(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(path) = self.znode.take() {
             self.submit(ClientOperation::Delete { path, guard: delete_guard(fx) }, fx);
         }
@@ -151,12 +151,12 @@ impl LockSession {
 }
 
 /// Returns the delete precondition: none for the persistent znode, and session ownership otherwise.
-fn delete_guard(fx: &Fx<'_>) -> Precondition {
+fn delete_guard(fx: &NodeEffects<'_>) -> Precondition {
     if fx.params().variant == Variant::ZnodePersistent { Precondition::Any } else { Precondition::Owner }
 }
 
 impl Client {
-    pub(super) fn acquire_via_service(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn acquire_via_service(&mut self, fx: &mut NodeEffects<'_>) {
         let owner = self.owner(fx.id());
         let (Some(service), Some(owner), Some(job)) = (self.service.as_mut(), owner, self.job.as_mut())
         else {
@@ -167,19 +167,19 @@ impl Client {
     }
 
     /// Releases the lock and returns whether a response is pending.
-    pub(super) fn release_via_service(&mut self, fx: &mut Fx<'_>) -> bool {
+    pub(super) fn release_via_service(&mut self, fx: &mut NodeEffects<'_>) -> bool {
         self.service.as_mut().is_some_and(|service| service.delete(fx))
     }
 
     /// Abandons the client's znode without awaiting its deletion.
-    pub(super) fn clean_up(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn clean_up(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(service) = &mut self.service {
             service.clean_up(fx);
         }
     }
 
     /// Handles the user's command to delete the lock regardless of its holder.
-    pub(super) fn force_release(&mut self, op: u64, fx: &mut Fx<'_>) {
+    pub(super) fn force_release(&mut self, op: u64, fx: &mut NodeEffects<'_>) {
         match &mut self.service {
             Some(service) if fx.params().variant == Variant::ZnodePersistent => {
                 let delete =
@@ -191,14 +191,14 @@ impl Client {
         }
     }
 
-    pub(super) fn on_service_input(&mut self, input: Input<Coordination>, fx: &mut Fx<'_>) {
+    pub(super) fn on_service_input(&mut self, input: Input<Coordination>, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         for event in with_service(fx, |fx| service.client.handle(input, fx)) {
             self.on_event(event, fx);
         }
     }
 
-    fn on_event(&mut self, event: Event, fx: &mut Fx<'_>) {
+    fn on_event(&mut self, event: Event, fx: &mut NodeEffects<'_>) {
         match event {
             Event::Opened(_) => {
                 if self.step() == RecipeStep::Opening {
@@ -218,7 +218,7 @@ impl Client {
         self.service.as_ref().map_or(RecipeStep::Idle, |service| service.step)
     }
 
-    fn on_service_response(&mut self, serial: u64, answer: OpResult, fx: &mut Fx<'_>) {
+    fn on_service_response(&mut self, serial: u64, answer: OpResult, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         if let Some(index) = service.releases.iter().position(|(request, _)| *request == serial) {
             let (_, op) = service.releases.remove(index);
@@ -251,7 +251,7 @@ impl Client {
         }
     }
 
-    fn on_created(&mut self, path: String, fx: &mut Fx<'_>) {
+    fn on_created(&mut self, path: String, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         service.znode = Some(path);
         match fx.params().variant {
@@ -268,7 +268,7 @@ impl Client {
     }
 
     /// Takes the lock if the client's znode is first, and otherwise waits for its predecessor.
-    fn check_queue_position(&mut self, names: &[String], fx: &mut Fx<'_>) {
+    fn check_queue_position(&mut self, names: &[String], fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         let own_name = service.znode.as_ref().and_then(|path| path.rsplit('/').next());
         let index = names.iter().position(|name| Some(name.as_str()) == own_name);
@@ -289,7 +289,7 @@ impl Client {
         }
     }
 
-    fn on_watch_fired(&mut self, fx: &mut Fx<'_>) {
+    fn on_watch_fired(&mut self, fx: &mut NodeEffects<'_>) {
         let owner = self.owner(fx.id());
         let (Some(service), Some(owner)) = (self.service.as_mut(), owner) else { return };
         service.watching = None;
@@ -300,7 +300,7 @@ impl Client {
     }
 
     /// Starts the lock-delay unless the previous holder released cleanly.
-    fn on_parent_read(&mut self, data: &str, fx: &mut Fx<'_>) {
+    fn on_parent_read(&mut self, data: &str, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         if data == "held" && fx.params().lock_delay_us > 0 && fx.params().is_enabled(Rule::LockDelay) {
             service.step = RecipeStep::Delaying;
@@ -310,14 +310,14 @@ impl Client {
         self.on_lock_delay_elapsed(fx);
     }
 
-    pub(super) fn on_lock_delay_elapsed(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_lock_delay_elapsed(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         if matches!(service.step, RecipeStep::Checking | RecipeStep::Delaying) {
             service.increment_generation(fx);
         }
     }
 
-    fn on_service_grant(&mut self, token: Option<u64>, fx: &mut Fx<'_>) {
+    fn on_service_grant(&mut self, token: Option<u64>, fx: &mut NodeEffects<'_>) {
         let owner = self.owner(fx.id()).filter(|_| self.phase() == Some(Phase::Acquiring));
         let (Some(service), Some(owner)) = (self.service.as_mut(), owner) else { return };
         // A persistent znode does not depend on the session.
@@ -333,7 +333,7 @@ impl Client {
     // Session events
 
     /// Stops acting as the holder, since the session may have expired.
-    fn on_session_in_doubt(&mut self, fx: &mut Fx<'_>) {
+    fn on_session_in_doubt(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().variant == Variant::ZnodePersistent || !fx.params().is_enabled(Rule::Jeopardy) {
             return;
         }
@@ -361,7 +361,7 @@ impl Client {
         }
     }
 
-    fn on_session_confirmed(&mut self, fx: &mut Fx<'_>) {
+    fn on_session_confirmed(&mut self, fx: &mut NodeEffects<'_>) {
         if self.step() == RecipeStep::Doubting {
             return self.revalidate_grant(fx);
         }
@@ -379,7 +379,7 @@ impl Client {
         }
     }
 
-    fn revalidate_grant(&mut self, fx: &mut Fx<'_>) {
+    fn revalidate_grant(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         match fx.params().variant {
             Variant::Chubby => service.increment_generation(fx),
@@ -388,7 +388,7 @@ impl Client {
     }
 
     /// Gives up the lock when Chubby's grace period elapses with no response from a master.
-    pub(super) fn on_grace_expired(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_grace_expired(&mut self, fx: &mut NodeEffects<'_>) {
         let owner = self.service.as_mut().and_then(|service| service.in_jeopardy.take());
         let Some(owner) = owner else { return };
         self.lose_lock(owner, fx);
@@ -398,13 +398,13 @@ impl Client {
         }
     }
 
-    fn lose_lock(&mut self, owner: Owner, fx: &mut Fx<'_>) {
+    fn lose_lock(&mut self, owner: LockAttemptId, fx: &mut NodeEffects<'_>) {
         (self.holding, self.token) = (None, None);
         fx.note(Note::LeaseEnded { owner });
     }
 
     /// Handles the loss of the session's ephemeral znodes and pending requests.
-    fn on_session_expired(&mut self, fx: &mut Fx<'_>) {
+    fn on_session_expired(&mut self, fx: &mut NodeEffects<'_>) {
         let is_ephemeral = fx.params().variant != Variant::ZnodePersistent;
         let Some(service) = &mut self.service else { return };
         for (_, op) in std::mem::take(&mut service.releases) {
@@ -433,7 +433,7 @@ impl Client {
     }
 
     /// Retries the request lost with the session. The persistent znode itself is unaffected.
-    fn retry_after_session_loss(&mut self, step: RecipeStep, fx: &mut Fx<'_>) {
+    fn retry_after_session_loss(&mut self, step: RecipeStep, fx: &mut NodeEffects<'_>) {
         match step {
             RecipeStep::Creating | RecipeStep::Opening => self.back_off(fx),
             RecipeStep::Deleting => {

@@ -5,16 +5,16 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Message, Owner, Reply, StoreCommand, Timer};
+use super::message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
 use super::stable_storage::Stable;
-use super::{Fsync, Fx, Lock, Rule, Variant};
+use super::{Fsync, Lock, NodeEffects, Rule, Variant};
 
 /// The lock key and its metadata.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct LockKey {
     /// The key's value, which identifies the holder.
-    pub owner: Owner,
+    pub owner: LockAttemptId,
     /// The grant's fencing token, in variants that issue them.
     pub token: Option<u64>,
     /// Expiry time on the wall clock of the store that set the key.
@@ -36,7 +36,7 @@ pub struct Store {
     pub next_token: u64,
     /// Each client's last command and its response, used for deduplication.
     #[serde(skip)]
-    pub response_cache: VecMap<NodeId, (Owner, StoreCommand, Message)>,
+    pub response_cache: VecMap<NodeId, (LockAttemptId, StoreCommand, Message)>,
 }
 
 /// Minimum expiry timer delay. Without it, a fast clock would re-arm the timer repeatedly within one instant.
@@ -46,7 +46,7 @@ const MIN_EXPIRY_DELAY_US: u64 = 1_000;
 const FIRST_TOKEN: u64 = 33;
 
 impl Store {
-    pub(super) fn boot(stable: Option<Self>, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Option<Self>, fx: &mut NodeEffects<'_>) -> Self {
         let is_restart = stable.is_some();
         let mut store = stable.unwrap_or_else(|| Self {
             epoch: 0,
@@ -66,7 +66,7 @@ impl Store {
         store
     }
 
-    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Expiry) => {
@@ -84,7 +84,7 @@ impl Store {
         self.primary == id
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::SetNx { owner, ttl_us } => {
                 self.execute_once(from, owner, StoreCommand::SetNx, fx, |store, fx| {
@@ -119,10 +119,10 @@ impl Store {
     fn execute_once(
         &mut self,
         from: NodeId,
-        owner: Owner,
+        owner: LockAttemptId,
         asked: StoreCommand,
-        fx: &mut Fx<'_>,
-        execute: impl FnOnce(&mut Self, &mut Fx<'_>) -> (bool, Option<u64>),
+        fx: &mut NodeEffects<'_>,
+        execute: impl FnOnce(&mut Self, &mut NodeEffects<'_>) -> (bool, Option<u64>),
     ) {
         if !self.is_primary(fx.id()) {
             return fx.send(from, Message::Primary { epoch: self.epoch, primary: self.primary });
@@ -141,7 +141,12 @@ impl Store {
         fx.send(from, response);
     }
 
-    fn set_nx(&mut self, owner: Owner, ttl_us: Option<u64>, fx: &mut Fx<'_>) -> (bool, Option<u64>) {
+    fn set_nx(
+        &mut self,
+        owner: LockAttemptId,
+        ttl_us: Option<u64>,
+        fx: &mut NodeEffects<'_>,
+    ) -> (bool, Option<u64>) {
         if let Some(key) = self.lock.filter(|_| fx.params().is_enabled(Rule::Deny)) {
             fx.note(Note::Denied { owner, holder: key.owner });
             return (false, None);
@@ -159,20 +164,31 @@ impl Store {
         (true, token)
     }
 
-    fn set_ex(&mut self, owner: Owner, ttl_us: u64, fx: &mut Fx<'_>) -> (bool, Option<u64>) {
+    fn set_ex(&mut self, owner: LockAttemptId, ttl_us: u64, fx: &mut NodeEffects<'_>) -> (bool, Option<u64>) {
         self.set(owner, None, Some(ttl_us), fx);
         fx.note(Note::Overwrote { owner });
         (true, None)
     }
 
-    fn set(&mut self, owner: Owner, token: Option<u64>, ttl_us: Option<u64>, fx: &mut Fx<'_>) {
+    fn set(
+        &mut self,
+        owner: LockAttemptId,
+        token: Option<u64>,
+        ttl_us: Option<u64>,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let expires_us = ttl_us.map(|ttl_us| fx.now_us().saturating_add(ttl_us));
         self.lock = Some(LockKey { owner, token, expires_us });
         self.schedule_expiry(fx);
         self.persist_and_replicate(fx);
     }
 
-    fn delete(&mut self, owner: Owner, checks_owner: bool, fx: &mut Fx<'_>) -> (bool, Option<u64>) {
+    fn delete(
+        &mut self,
+        owner: LockAttemptId,
+        checks_owner: bool,
+        fx: &mut NodeEffects<'_>,
+    ) -> (bool, Option<u64>) {
         let Some(key) = self.lock.filter(|key| !checks_owner || key.owner == owner) else {
             return (false, None);
         };
@@ -181,7 +197,7 @@ impl Store {
         (true, None)
     }
 
-    fn remove(&mut self, fx: &mut Fx<'_>) {
+    fn remove(&mut self, fx: &mut NodeEffects<'_>) {
         self.lock = None;
         fx.cancel_timer(Timer::Expiry);
         self.persist_and_replicate(fx);
@@ -190,7 +206,7 @@ impl Store {
     // -------------------------------------------------------------------------------------------------------------
     // Expiry
 
-    fn remove_if_expired(&mut self, fx: &mut Fx<'_>) {
+    fn remove_if_expired(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(LockKey { owner, expires_us: Some(expires_us), .. }) = self.lock else { return };
         if self.is_primary(fx.id()) && fx.now_us() >= expires_us {
             self.remove(fx);
@@ -198,7 +214,7 @@ impl Store {
         }
     }
 
-    fn schedule_expiry(&mut self, fx: &mut Fx<'_>) {
+    fn schedule_expiry(&mut self, fx: &mut NodeEffects<'_>) {
         match self.lock.and_then(|key| key.expires_us).filter(|_| self.is_primary(fx.id())) {
             Some(expires_us) => {
                 let remaining_us = expires_us.saturating_sub(fx.now_us()).max(MIN_EXPIRY_DELAY_US);
@@ -211,7 +227,7 @@ impl Store {
     // Persistence and replication
 
     /// Persists a change according to the fsync policy and replicates it asynchronously.
-    fn persist_and_replicate(&mut self, fx: &mut Fx<'_>) {
+    fn persist_and_replicate(&mut self, fx: &mut NodeEffects<'_>) {
         self.offset += 1;
         self.persist(fx);
         let (epoch, offset, lock, next_token) = (self.epoch, self.offset, self.lock, self.next_token);
@@ -220,7 +236,7 @@ impl Store {
         });
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         let stable = Stable::Store(Self { response_cache: VecMap::new(), ..self.clone() });
         match fx.params().fsync {
             Fsync::Always => fx.persist_forced(stable),
@@ -229,7 +245,7 @@ impl Store {
     }
 
     /// Returns the other stores in the replica set. Redlock masters have none.
-    fn peers(&self, fx: &Fx<'_>) -> impl Iterator<Item = NodeId> + use<> {
+    fn peers(&self, fx: &NodeEffects<'_>) -> impl Iterator<Item = NodeId> + use<> {
         let (id, params) = (fx.id(), fx.params());
         let count = if params.variant == Variant::Redlock { 0 } else { params.stores };
         super::server_range(1, count).filter(move |&store| store != id)
@@ -242,7 +258,7 @@ impl Store {
         offset: u64,
         lock: Option<LockKey>,
         next_token: u64,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if epoch < self.epoch {
             return fx.send(from, Message::Primary { epoch: self.epoch, primary: self.primary });
@@ -256,7 +272,7 @@ impl Store {
         self.persist(fx);
     }
 
-    fn on_primary(&mut self, from: NodeId, epoch: u32, primary: NodeId, fx: &mut Fx<'_>) {
+    fn on_primary(&mut self, from: NodeId, epoch: u32, primary: NodeId, fx: &mut NodeEffects<'_>) {
         if epoch < self.epoch {
             return fx.send(from, Message::Primary { epoch: self.epoch, primary: self.primary });
         }
@@ -278,7 +294,7 @@ impl Store {
     }
 
     /// Makes this replica the primary with whatever it has replicated, as an operator or Sentinel would.
-    fn promote(&mut self, op: u64, fx: &mut Fx<'_>) {
+    fn promote(&mut self, op: u64, fx: &mut NodeEffects<'_>) {
         if fx.params().variant == Variant::Redlock {
             return fx.reply(op, Reply::WrongRole);
         }

@@ -11,8 +11,8 @@ struct Fixture {
     id: NodeId,
 }
 
-fn owner_id(client: u16, attempt: u32) -> Owner {
-    Owner { client: c(client), op: 1, attempt }
+fn owner_id(client: u16, attempt: u32) -> LockAttemptId {
+    LockAttemptId { client: c(client), op: 1, attempt }
 }
 
 impl Fixture {
@@ -45,7 +45,7 @@ impl Fixture {
             .map(|envelope| envelope.body.clone())
     }
 
-    fn set_nx(&mut self, owner: Owner) -> bool {
+    fn set_nx(&mut self, owner: LockAttemptId) -> bool {
         let ttl_us = self.cluster.params.key_ttl_us();
         let response = self.request(owner.client.number(), Message::SetNx { owner, ttl_us });
         matches!(response, Some(Message::Answer { owner: to, is_ok: true, .. }) if to == owner)
@@ -148,7 +148,7 @@ fn mutex_is_fifo_and_drops_restarted_holder() {
         .collect();
     assert_eq!(locked, [c(1), c(2)]);
     // c2 restarts and requests the lock again, so its old hold is dropped and c3 is next.
-    mutex.request(2, Message::Lock { owner: Owner { op: 2, ..owner_id(2, 1) } });
+    mutex.request(2, Message::Lock { owner: LockAttemptId { op: 2, ..owner_id(2, 1) } });
     assert!(
         matches!(mutex.cluster.in_flight.last(), Some(Envelope { to, body: Message::Locked { .. }, .. }) if *to == c(3))
     );

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::data::{BlockId, Lines, Task};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MapReduce, OutputDestination, Params, Rule, Stable};
+use super::{MapReduce, NodeEffects, OutputDestination, Params, Rule, Stable};
 
 /// The master's record of a worker that it considers alive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -112,7 +112,7 @@ pub struct Master {
 }
 
 impl Master {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let master = Self {
             jobs_started: stable.jobs_started,
             job: stable.jobs_started,
@@ -140,7 +140,7 @@ impl Master {
         master
     }
 
-    pub(super) fn handle(&mut self, input: Input<MapReduce>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MapReduce>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Begin) => self.start_job(fx),
@@ -160,7 +160,7 @@ impl Master {
         self.schedule(fx);
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Heartbeat { life, beat, rack, blocks, job, tasks, waits } => {
                 let info = WorkerInfo { beat: (life, beat), rack, blocks };
@@ -194,7 +194,7 @@ impl Master {
         job == self.job && self.workers.contains_key(&worker)
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         let (jobs_started, is_placed, outcome) = (self.jobs_started, self.is_placed, self.outcome.clone());
         fx.persist_forced(Stable { jobs_started, is_placed, outcome, ..Stable::default() });
     }
@@ -203,7 +203,7 @@ impl Master {
     // Workers
 
     /// Records a heartbeat. Returns `false` if it is stale.
-    fn record_heartbeat(&mut self, worker: NodeId, info: WorkerInfo, fx: &mut Fx<'_>) -> bool {
+    fn record_heartbeat(&mut self, worker: NodeId, info: WorkerInfo, fx: &mut NodeEffects<'_>) -> bool {
         let beat = info.beat;
         if self.beats.get(&worker).is_some_and(|newest| beat <= *newest) {
             return false;
@@ -231,7 +231,7 @@ impl Master {
     }
 
     /// Drops attempts whose assignment was lost, and resends map output locations to a waiting reduce task.
-    fn reconcile_tasks(&mut self, worker: NodeId, tasks: &[Task], waits: bool, fx: &mut Fx<'_>) {
+    fn reconcile_tasks(&mut self, worker: NodeId, tasks: &[Task], waits: bool, fx: &mut NodeEffects<'_>) {
         for (task, state) in self.tasks_mut() {
             state.runs.retain_mut(|run| {
                 let is_missed = run.worker == worker && !tasks.contains(&task);
@@ -254,7 +254,7 @@ impl Master {
 
     /// Removes a dead or restarted worker, rescheduling its running tasks and those whose output only it
     /// held.
-    fn remove_worker(&mut self, worker: NodeId, fx: &mut Fx<'_>) {
+    fn remove_worker(&mut self, worker: NodeId, fx: &mut NodeEffects<'_>) {
         fx.cancel_timer(Timer::Silence(worker));
         self.workers.remove(&worker);
         self.pending_copies.retain(|(_, to)| *to != worker);
@@ -361,7 +361,7 @@ impl Master {
     }
 
     /// Asks for `block` to be copied to a worker. Returns `false` if no live node has it.
-    fn send_copy(&self, block: BlockId, to: NodeId, fx: &mut Fx<'_>) -> bool {
+    fn send_copy(&self, block: BlockId, to: NodeId, fx: &mut NodeEffects<'_>) -> bool {
         match (self.source(block), block) {
             (Some(from), _) => fx.send(from, Message::Copy { block, to }),
             (None, BlockId::Text(number)) if !self.is_placed => {
@@ -374,7 +374,7 @@ impl Master {
 
     /// Repeats unconfirmed copies of the input to the same workers. The copy may have arrived and only its
     /// confirmation been lost, so choosing other workers could put every replica in one rack.
-    fn resend_copies(&mut self, fx: &mut Fx<'_>) {
+    fn resend_copies(&mut self, fx: &mut NodeEffects<'_>) {
         let mut pending = std::mem::take(&mut self.pending_copies);
         pending.retain(|&(block, to)| !self.is_placed && self.send_copy(block, to, fx));
         if !pending.is_empty() {
@@ -384,7 +384,7 @@ impl Master {
     }
 
     /// Requests the missing replicas. The master itself sends input blocks that no worker has received yet.
-    fn replicate_blocks(&mut self, fx: &mut Fx<'_>) {
+    fn replicate_blocks(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         for block in self.needed_blocks(params) {
             let is_text = matches!(block, BlockId::Text(_));
@@ -416,7 +416,7 @@ impl Master {
     // Jobs
 
     /// Starts a job unless one is running, reusing any results cached in memory.
-    fn start_job(&mut self, fx: &mut Fx<'_>) {
+    fn start_job(&mut self, fx: &mut NodeEffects<'_>) {
         if self.is_running {
             return;
         }
@@ -443,7 +443,7 @@ impl Master {
     }
 
     /// Starts whatever copies and tasks the current state calls for. Runs after every input.
-    fn schedule(&mut self, fx: &mut Fx<'_>) {
+    fn schedule(&mut self, fx: &mut NodeEffects<'_>) {
         if self.is_in_safe_mode {
             return;
         }
@@ -463,7 +463,7 @@ impl Master {
         self.reduces.iter().any(|state| state.completed_by.is_none() && state.cached_on.is_none())
     }
 
-    fn assign_tasks(&mut self, fx: &mut Fx<'_>) {
+    fn assign_tasks(&mut self, fx: &mut NodeEffects<'_>) {
         let needs_maps = self.needs_maps();
         for split in (0..self.maps.len() as u16).filter(|_| needs_maps) {
             if !self.maps[usize::from(split)].is_idle() {
@@ -518,7 +518,7 @@ impl Master {
     }
 
     /// Assigns `task` to an available worker, if any, and returns that worker.
-    fn start_attempt(&mut self, task: Task, fx: &mut Fx<'_>) -> Option<NodeId> {
+    fn start_attempt(&mut self, task: Task, fx: &mut NodeEffects<'_>) -> Option<NodeId> {
         let worker = self.choose_worker(task)?;
         let job = self.job;
         let from = self.maps.iter().map(|state| state.completed_by).collect();
@@ -535,7 +535,7 @@ impl Master {
     }
 
     /// Starts a backup attempt for each straggling task.
-    fn start_backups(&mut self, fx: &mut Fx<'_>) {
+    fn start_backups(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.is_running || !fx.params().is_enabled(Rule::Backup) {
             return;
         }
@@ -555,7 +555,7 @@ impl Master {
 
     /// Marks `task` as completed by `worker`. Returns `false` if it was already complete: the first result
     /// wins.
-    fn try_complete(&mut self, task: Task, worker: NodeId, fx: &mut Fx<'_>) -> bool {
+    fn try_complete(&mut self, task: Task, worker: NodeId, fx: &mut NodeEffects<'_>) -> bool {
         let Some(state) = self.task_mut(task) else { return false };
         if let Some(first) = state.completed_by {
             if first != worker {
@@ -571,14 +571,14 @@ impl Master {
         true
     }
 
-    fn on_map_done(&mut self, split: u16, worker: NodeId, fx: &mut Fx<'_>) {
+    fn on_map_done(&mut self, split: u16, worker: NodeId, fx: &mut NodeEffects<'_>) {
         if self.try_complete(Task::Map(split), worker, fx) {
             self.send_map_locations(None, fx);
         }
     }
 
     /// Sends the current map output locations to all running reducers, or just to `only`.
-    fn send_map_locations(&self, only: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn send_map_locations(&self, only: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let from: Vec<Option<NodeId>> = self.maps.iter().map(|state| state.completed_by).collect();
         for (part, state) in (0..).zip(&self.reduces) {
             let runs = state.runs.iter().filter(|run| only.is_none_or(|only| only == run.worker));
@@ -597,7 +597,7 @@ impl Master {
     }
 
     /// Adds a block directly to the final file, as happens without atomic rename.
-    fn on_append(&mut self, part: u16, worker: NodeId, block: BlockId, fx: &mut Fx<'_>) {
+    fn on_append(&mut self, part: u16, worker: NodeId, block: BlockId, fx: &mut NodeEffects<'_>) {
         self.record_blocks(worker, &[block]);
         let Some(state) = self.task_mut(Task::Reduce(part)) else { return };
         if !state.file.contains(&block) {
@@ -612,7 +612,7 @@ impl Master {
         worker: NodeId,
         blocks: Vec<BlockId>,
         counts: Option<Lines>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let renames = fx.params().is_enabled(Rule::AtomicRename);
         if !renames {
@@ -631,7 +631,7 @@ impl Master {
     }
 
     /// Finalises each output file whose blocks are all fully replicated.
-    fn finalize_files(&mut self, fx: &mut Fx<'_>) {
+    fn finalize_files(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         for part in 0..self.reduces.len() {
             let state = &self.reduces[part];
@@ -650,7 +650,7 @@ impl Master {
     }
 
     /// Counts a failed attempt, and aborts the job if the task has reached the failure limit.
-    fn on_task_failed(&mut self, task: Task, fx: &mut Fx<'_>) {
+    fn on_task_failed(&mut self, task: Task, fx: &mut NodeEffects<'_>) {
         let Some(state) = self.task_mut(task) else { return };
         state.failures = state.failures.saturating_add(1);
         if state.failures != fx.params().max_failures || !self.is_running {
@@ -665,7 +665,7 @@ impl Master {
         self.end_job(fx, |turn| Reply::GivenUp { turn });
     }
 
-    fn finish_job(&mut self, fx: &mut Fx<'_>) {
+    fn finish_job(&mut self, fx: &mut NodeEffects<'_>) {
         self.is_running = false;
         self.missing.clear();
         self.outcome = JobResult {
@@ -680,7 +680,7 @@ impl Master {
     }
 
     /// Replies to the pending commands and schedules the next job.
-    fn end_job(&mut self, fx: &mut Fx<'_>, reply: fn(u32) -> Reply) {
+    fn end_job(&mut self, fx: &mut NodeEffects<'_>, reply: fn(u32) -> Reply) {
         for op in std::mem::take(&mut self.pending_ops) {
             fx.reply(op, reply(self.jobs_started));
         }

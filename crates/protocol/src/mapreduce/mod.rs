@@ -159,7 +159,7 @@ pub enum MapReduce {
     Worker(Worker),
 }
 
-type Fx<'a> = Effects<'a, MapReduce>;
+type NodeEffects<'a> = Effects<'a, MapReduce>;
 
 const MASTER_ID: NodeId = NodeId::server(1);
 
@@ -172,14 +172,14 @@ impl Protocol for MapReduce {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             MASTER => Self::Master(Master::boot(stable, fx)),
             _ => Self::Worker(Worker::boot(stable, fx)),
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Master(master) => master.handle(input, fx),
             Self::Worker(worker) => worker.handle(input, fx),

@@ -8,17 +8,17 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
 /// n1 is the master.
-type Table = test_cluster::TestCluster<MapReduce, Results>;
+type Cluster = test_cluster::TestCluster<MapReduce, JobOracle>;
 
 /// An observer that records disk contents and job results.
 #[derive(Default)]
-struct Results {
+struct JobOracle {
     disks: BTreeMap<NodeId, Stable>,
     /// The sorted word counts of each completed job.
     finished: BTreeMap<u32, Vec<String>>,
 }
 
-impl TestOracle<MapReduce> for Results {
+impl TestOracle<MapReduce> for JobOracle {
     fn on_persist(&mut self, node: NodeId, stable: &Stable) {
         self.disks.insert(node, stable.clone());
     }
@@ -43,9 +43,9 @@ fn params() -> Params {
     Params { text, workers: 4, racks: 1, replicas: 2, reducers: 2, jobs: 0, ..Params::default() }
 }
 
-fn new_cluster(params: Params) -> Table {
+fn new_cluster(params: Params) -> Cluster {
     let workers = params.workers;
-    let mut cluster = Table::new(params, &[(1, MASTER), (workers, WORKER)], 0);
+    let mut cluster = Cluster::new(params, &[(1, MASTER), (workers, WORKER)], 0);
     cluster.settle();
     cluster
 }
@@ -54,7 +54,7 @@ const fn without_rule(rule: Rule) -> DisabledRules {
     DisabledRules(1 << rule as u64)
 }
 
-fn master(cluster: &Table) -> &Master {
+fn master(cluster: &Cluster) -> &Master {
     match cluster.node(n(1)) {
         MapReduce::Master(master) => master,
         MapReduce::Worker(_) => panic!("n1 is the master"),
@@ -62,7 +62,7 @@ fn master(cluster: &Table) -> &Master {
 }
 
 /// Fires task timers for enough rounds to finish any job that can progress.
-fn run_tasks(cluster: &mut Table) {
+fn run_tasks(cluster: &mut Cluster) {
     for _ in 0..20 {
         for timer in [Timer::Map, Timer::Reduce, Timer::Fetch] {
             cluster.fire_all(&timer);
@@ -143,11 +143,11 @@ fn lost_map_output_is_recomputed() {
 #[test]
 fn in_memory_job_recomputes_only_lost_partitions() {
     let mut cluster = new_cluster(Params { output: OutputDestination::Memory, ..params() });
-    let started = |cluster: &Table| {
+    let started = |cluster: &Cluster| {
         let states = master(cluster).maps.iter().chain(&master(cluster).reduces);
         states.map(|work| work.attempts).collect::<Vec<_>>()
     };
-    let count = |cluster: &mut Table| {
+    let count = |cluster: &mut Cluster| {
         cluster.command(n(1), Command::Count);
         cluster.settle();
         run_tasks(cluster);
@@ -223,7 +223,7 @@ fn every_rule_has_a_note() {
 
 /// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings, then heals all
 /// faults.
-fn random_run(params: Params, seed: u64) -> Table {
+fn random_run(params: Params, seed: u64) -> Cluster {
     let mut cluster = new_cluster(params);
     (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
     cluster.network =

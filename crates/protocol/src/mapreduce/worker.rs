@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::data::{BlockId, Lines, Task, as_pair, count_words, partition_for, split_line};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MASTER_ID, MapReduce, OutputDestination, Rule, Stable};
+use super::{MASTER_ID, MapReduce, NodeEffects, OutputDestination, Rule, Stable};
 
 /// A map task in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -73,7 +73,7 @@ pub struct Worker {
 }
 
 impl Worker {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let mut worker = Self {
             incarnation: stable.incarnation + 1,
             beat: 0,
@@ -89,7 +89,7 @@ impl Worker {
         worker
     }
 
-    pub(super) fn handle(&mut self, input: Input<MapReduce>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MapReduce>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Beat) => self.send_heartbeat(fx),
@@ -101,7 +101,7 @@ impl Worker {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Drop { beat, blocks } if beat == (self.incarnation, self.beat) => {
                 self.blocks.retain(|block, _| !blocks.contains(block));
@@ -137,14 +137,14 @@ impl Worker {
         }
     }
 
-    fn persist(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, is_forced: bool, fx: &mut NodeEffects<'_>) {
         let stable =
             Stable { incarnation: self.incarnation, blocks: self.blocks.clone(), ..Stable::default() };
         fx.persist(stable, is_forced);
     }
 
     /// Sends a heartbeat and schedules the next one.
-    fn send_heartbeat(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&mut self, fx: &mut NodeEffects<'_>) {
         self.beat += 1;
         let map = self.map.iter().map(|map| Task::Map(map.split));
         let reduce = self.reduce.iter().map(|reduce| Task::Reduce(reduce.part));
@@ -162,7 +162,7 @@ impl Worker {
     }
 
     /// Switches to `job` if it is newer, discarding all task state. Returns whether `job` is current.
-    fn enter_job(&mut self, job: u32, fx: &mut Fx<'_>) -> bool {
+    fn enter_job(&mut self, job: u32, fx: &mut NodeEffects<'_>) -> bool {
         if job > self.job {
             self.job = job;
             (self.map, self.reduce) = (None, None);
@@ -178,7 +178,7 @@ impl Worker {
     // -------------------------------------------------------------------------------------------------------------
     // Map
 
-    fn start_map(&mut self, split: u16, fx: &mut Fx<'_>) {
+    fn start_map(&mut self, split: u16, fx: &mut NodeEffects<'_>) {
         if self.maps.contains_key(&split) {
             return fx.send(MASTER_ID, Message::MapDone { job: self.job, split });
         }
@@ -188,7 +188,7 @@ impl Worker {
         fx.set_timer(Timer::Map, fx.params().map_us);
     }
 
-    fn map_line(&mut self, fx: &mut Fx<'_>) {
+    fn map_line(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(map) = &mut self.map else { return };
         if let Some(line) = map.lines.get(map.done as usize) {
             let words = split_line(line, fx.params().is_enabled(Rule::FlatMap));
@@ -211,7 +211,7 @@ impl Worker {
     }
 
     /// Returns one partition of a map task's output, if this worker holds it.
-    fn map_output(&self, split: u16, part: u16, fx: &Fx<'_>) -> Option<Lines> {
+    fn map_output(&self, split: u16, part: u16, fx: &NodeEffects<'_>) -> Option<Lines> {
         let params = fx.params();
         let belongs = |word: &str| {
             let pair = as_pair(word).filter(|_| !params.is_enabled(Rule::Pairs));
@@ -223,7 +223,7 @@ impl Worker {
     // -------------------------------------------------------------------------------------------------------------
     // Reduce
 
-    fn start_reduce(&mut self, part: u16, attempt: u16, from: Vec<Option<NodeId>>, fx: &mut Fx<'_>) {
+    fn start_reduce(&mut self, part: u16, attempt: u16, from: Vec<Option<NodeId>>, fx: &mut NodeEffects<'_>) {
         if self.reduced.contains_key(&part) {
             return self.send_reduce_done(part, fx);
         }
@@ -239,7 +239,7 @@ impl Worker {
     }
 
     /// Requests the missing map output, reading local output directly.
-    fn fetch(&mut self, fx: &mut Fx<'_>) {
+    fn fetch(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(mut reduce) = self.reduce.take() else { return };
         if reduce.counts.is_none() {
             let (job, part) = (self.job, reduce.part);
@@ -261,7 +261,7 @@ impl Worker {
     }
 
     /// Computes the counts once the output of every map task has arrived.
-    fn count_if_ready(&mut self, fx: &mut Fx<'_>) {
+    fn count_if_ready(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(reduce) = &mut self.reduce else { return };
         if reduce.counts.is_none() && reduce.words.len() == fx.params().text.len() {
             let words = reduce.words.values().flat_map(|words| words.iter().cloned());
@@ -272,7 +272,7 @@ impl Worker {
     }
 
     /// Writes the next half of the counts, or completes the task if nothing is left.
-    fn write_chunk(&mut self, fx: &mut Fx<'_>) {
+    fn write_chunk(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(reduce) = &mut self.reduce else { return };
         let Some(counts) = reduce.counts.clone() else { return };
         let (part, index) = (reduce.part, reduce.written.len());
@@ -298,7 +298,7 @@ impl Worker {
         }
     }
 
-    fn send_reduce_done(&self, part: u16, fx: &mut Fx<'_>) {
+    fn send_reduce_done(&self, part: u16, fx: &mut NodeEffects<'_>) {
         let Some(ReduceOutput { blocks, counts }) = self.reduced.get(&part) else { return };
         let counts = Some(counts.clone()).filter(|_| fx.params().output == OutputDestination::Memory);
         fx.send(MASTER_ID, Message::ReduceDone { job: self.job, part, blocks: blocks.clone(), counts });

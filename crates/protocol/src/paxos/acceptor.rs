@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::ballot::{Ballot, Vote};
 use super::message::Message;
 use super::note::Note;
-use super::{ByInstance, Fx, Paxos, Rule, Stable, reject_command};
+use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// An acceptor's state for one instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -29,7 +29,7 @@ impl Acceptor {
         Self { slots: stable.slots }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Prepare { instance, ballot } } => {
                 self.on_prepare(from, instance, ballot, fx);
@@ -44,7 +44,7 @@ impl Acceptor {
     }
 
     /// Phase 1b: promises a ballot that is higher than all earlier ones. Duplicates are ignored.
-    fn on_prepare(&mut self, from: NodeId, instance: u64, ballot: Ballot, fx: &mut Fx<'_>) {
+    fn on_prepare(&mut self, from: NodeId, instance: u64, ballot: Ballot, fx: &mut NodeEffects<'_>) {
         let slot = self.slots.get(&instance).copied();
         match slot.map(|slot| slot.promised) {
             Some(promised) if promised > ballot => reject(from, instance, ballot, promised, fx),
@@ -61,7 +61,7 @@ impl Acceptor {
     }
 
     /// Phase 2b: accepts the proposal unless a higher ballot was promised.
-    fn on_accept(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn on_accept(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         let Vote { ballot, value } = vote;
         let slot = self.slots.get(&instance).copied();
         if let Some(InstanceState { promised, .. }) = slot.filter(|slot| slot.promised > ballot)
@@ -79,14 +79,14 @@ impl Acceptor {
         }
     }
 
-    fn on_query(&self, from: NodeId, instance: u64, fx: &mut Fx<'_>) {
+    fn on_query(&self, from: NodeId, instance: u64, fx: &mut NodeEffects<'_>) {
         if let Some(Vote { ballot, value }) = self.slots.get(&instance).and_then(|slot| slot.accepted) {
             fx.send(from, Message::Accepted { instance, ballot, value });
         }
     }
 
     /// Updates the slot with a forced write, so that a crash can lose only unacknowledged state.
-    fn persist_slot(&mut self, instance: u64, slot: InstanceState, fx: &mut Fx<'_>) {
+    fn persist_slot(&mut self, instance: u64, slot: InstanceState, fx: &mut NodeEffects<'_>) {
         self.slots.insert(instance, slot);
         if fx.params().is_enabled(Rule::StableStorage) {
             fx.persist_forced(Stable { slots: self.slots.clone(), ..Stable::default() });
@@ -94,7 +94,7 @@ impl Acceptor {
     }
 }
 
-fn reject(from: NodeId, instance: u64, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
+fn reject(from: NodeId, instance: u64, ballot: Ballot, promised: Ballot, fx: &mut NodeEffects<'_>) {
     fx.note(Note::Refused { instance, ballot, promised });
     if fx.params().is_enabled(Rule::Nack) {
         fx.send(from, Message::Nack { instance, ballot, promised });

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, Paxos, Rule};
+use super::{NodeEffects, Paxos, Rule};
 
 /// A client's outstanding request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -32,7 +32,7 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
@@ -46,7 +46,7 @@ impl Client {
         }
     }
 
-    fn start_next_request(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_request(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -57,7 +57,7 @@ impl Client {
 
     /// Sends the request and returns its recipient: first the client's own proposer, then the others in
     /// round-robin order.
-    fn send_request(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
+    fn send_request(&mut self, fx: &mut NodeEffects<'_>) -> Option<NodeId> {
         let call = self.call.as_mut()?;
         let offset = u64::from(fx.id().number() - 1) + u64::from(call.attempts);
         let index = offset.checked_rem(u64::from(fx.params().proposers))?;
@@ -68,14 +68,14 @@ impl Client {
         Some(proposer)
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         let proposer = self.send_request(fx);
         if let (Some(PendingRequest { instance, .. }), Some(proposer)) = (self.call, proposer) {
             fx.note(Note::ClientRetried { instance, proposer });
         }
     }
 
-    fn on_response(&mut self, instance: u64, value: u32, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, instance: u64, value: u32, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call.filter(|call| call.instance == instance) else { return };
         self.call = None;
         fx.cancel_timer(Timer::Retry);

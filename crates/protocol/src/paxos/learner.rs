@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::ballot::{Tally, Vote};
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{ByInstance, Fx, Paxos, Rule, Stable, reject_command};
+use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// A learner's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -23,7 +23,7 @@ impl Learner {
         Self { learned: stable.learned, open: VecMap::new() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Accepted { instance, ballot, value } } => {
                 self.on_accepted(from, instance, Vote { ballot, value }, fx);
@@ -34,7 +34,7 @@ impl Learner {
         }
     }
 
-    fn on_accepted(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn on_accepted(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         if self.learned.contains_key(&instance) {
             return;
         }
@@ -46,7 +46,7 @@ impl Learner {
         }
     }
 
-    fn learn(&mut self, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn learn(&mut self, instance: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         self.open.remove(&instance);
         fx.cancel_timer(Timer::Query(instance));
         self.learned.insert(instance, vote);
@@ -54,7 +54,7 @@ impl Learner {
         fx.note(Note::Learned { instance, ballot: vote.ballot, value: vote.value });
     }
 
-    fn query_acceptors(&mut self, instance: u64, fx: &mut Fx<'_>) {
+    fn query_acceptors(&mut self, instance: u64, fx: &mut NodeEffects<'_>) {
         if !self.open.contains_key(&instance) || !fx.params().is_enabled(Rule::LearnerQuery) {
             return;
         }

@@ -182,7 +182,7 @@ pub enum Paxos {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Paxos>;
+type NodeEffects<'a> = Effects<'a, Paxos>;
 
 impl Protocol for Paxos {
     type Message = Message;
@@ -193,7 +193,7 @@ impl Protocol for Paxos {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
             PROPOSER => Self::Proposer(Proposer::boot(stable)),
@@ -202,7 +202,7 @@ impl Protocol for Paxos {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Proposer(proposer) => proposer.handle(input, fx),
             Self::Acceptor(acceptor) => acceptor.handle(input, fx),
@@ -213,6 +213,6 @@ impl Protocol for Paxos {
 }
 
 /// Rejects a command that the node's role does not support.
-fn reject_command(op: u64, fx: &mut Fx<'_>) {
+fn reject_command(op: u64, fx: &mut NodeEffects<'_>) {
     fx.reply(op, Reply::WrongRole);
 }

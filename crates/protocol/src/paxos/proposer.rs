@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::ballot::{Ballot, Tally, Vote};
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Backoff, ByInstance, Fx, Paxos, Rule, Stable, backoff_us};
+use super::{Backoff, ByInstance, NodeEffects, Paxos, Rule, Stable, backoff_us};
 
 /// The phase of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -70,7 +70,7 @@ impl Proposer {
         Self { rounds: stable.rounds, attempts: VecMap::new(), learned: ByInstance::new() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Paxos>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Propose { instance, value } } => {
                 self.propose(instance, value, Requester::Command(op), fx);
@@ -82,7 +82,7 @@ impl Proposer {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Request { instance, value } => {
                 self.propose(instance, value, Requester::Client(from), fx);
@@ -100,7 +100,7 @@ impl Proposer {
 
     /// Handles a request. If an attempt is already in progress, the requester joins it and its value is
     /// ignored.
-    fn propose(&mut self, instance: u64, value: u32, requester: Requester, fx: &mut Fx<'_>) {
+    fn propose(&mut self, instance: u64, value: u32, requester: Requester, fx: &mut NodeEffects<'_>) {
         if let Some(vote) = self.learned.get(&instance) {
             return respond(requester, instance, vote.value, fx);
         }
@@ -125,7 +125,7 @@ impl Proposer {
     }
 
     /// Phase 1a: persists the new round before sending it, so that no later incarnation reuses it.
-    fn begin_ballot(&mut self, instance: u64, fx: &mut Fx<'_>) {
+    fn begin_ballot(&mut self, instance: u64, fx: &mut NodeEffects<'_>) {
         let Some(attempt) = self.attempts.get_mut(&instance) else { return };
         let last_round = self.rounds.get(&instance).copied().unwrap_or(0);
         let round = last_round.max(attempt.highest.round).saturating_add(1);
@@ -151,7 +151,7 @@ impl Proposer {
         instance: u64,
         ballot: Ballot,
         accepted: Option<Vote>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(attempt) = self.attempts.get_mut(&instance) else { return };
         if attempt.ballot != ballot || attempt.phase != Phase::Preparing {
@@ -163,7 +163,7 @@ impl Proposer {
         }
     }
 
-    fn on_accepted(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn on_accepted(&mut self, from: NodeId, instance: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         let Some(attempt) = self.attempts.get_mut(&instance) else { return };
         if attempt.tally.record(vote, from, fx.params()) {
             self.learn(instance, vote, fx);
@@ -171,7 +171,7 @@ impl Proposer {
     }
 
     /// Records the chosen value and responds to all requesters.
-    fn learn(&mut self, instance: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn learn(&mut self, instance: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         let Some(attempt) = self.attempts.remove(&instance) else { return };
         self.learned.insert(instance, vote);
         fx.cancel_timer(Timer::Phase(instance));
@@ -182,7 +182,7 @@ impl Proposer {
         }
     }
 
-    fn on_nack(&mut self, instance: u64, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
+    fn on_nack(&mut self, instance: u64, ballot: Ballot, promised: Ballot, fx: &mut NodeEffects<'_>) {
         let Some(attempt) = self.attempts.get_mut(&instance) else { return };
         attempt.highest = attempt.highest.max(promised);
         if attempt.ballot == ballot && attempt.phase != Phase::Waiting {
@@ -191,7 +191,7 @@ impl Proposer {
         }
     }
 
-    fn on_phase_timeout(&mut self, instance: u64, fx: &mut Fx<'_>) {
+    fn on_phase_timeout(&mut self, instance: u64, fx: &mut NodeEffects<'_>) {
         let Some(attempt) = self.attempts.get(&instance) else { return };
         fx.note(Note::TimedOut { instance, ballot: attempt.ballot });
         self.back_off(instance, fx);
@@ -199,7 +199,7 @@ impl Proposer {
 
     /// Schedules the next ballot. Immediate retries can livelock, and a random delay lets one proposer finish
     /// (§2.4).
-    fn back_off(&mut self, instance: u64, fx: &mut Fx<'_>) {
+    fn back_off(&mut self, instance: u64, fx: &mut NodeEffects<'_>) {
         let range_us = fx.params().backoff_us;
         let backoff =
             if fx.params().is_enabled(Rule::OneProposer) { fx.params().backoff } else { Backoff::None };
@@ -216,7 +216,7 @@ impl Proposer {
 impl Attempt {
     /// Phase 2a: proposes the reported value with the highest ballot, or the proposer's own if none was
     /// reported.
-    fn send_accepts(&mut self, instance: u64, fx: &mut Fx<'_>) {
+    fn send_accepts(&mut self, instance: u64, fx: &mut NodeEffects<'_>) {
         let reported = self.promises.values().flatten().max().copied();
         let adopted = reported.filter(|_| fx.params().is_enabled(Rule::Phase2aBound));
         let (ballot, value) = (self.ballot, adopted.map_or(self.own, |vote| vote.value));
@@ -232,7 +232,7 @@ impl Attempt {
     }
 }
 
-fn respond(requester: Requester, instance: u64, value: u32, fx: &mut Fx<'_>) {
+fn respond(requester: Requester, instance: u64, value: u32, fx: &mut NodeEffects<'_>) {
     match requester {
         Requester::Client(client) => fx.send(client, Message::Answer { instance, value }),
         Requester::Command(op) => fx.reply(op, Reply::Chosen { instance, value }),

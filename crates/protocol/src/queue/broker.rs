@@ -8,7 +8,7 @@ use super::controller::Partition;
 use super::log::{Log, Record, RecordKind};
 use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
-use super::{Acks, Fx, Params, Queue, Reply, Rule, Stable, TopicPartition};
+use super::{Acks, NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The maximum records per fetch response for a follower.
 const MAX_REPLICA_RECORDS: usize = 50;
@@ -161,7 +161,7 @@ impl Replica {
 }
 
 impl Broker {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let (incarnation, mut logs) = match stable {
             Stable::Broker { incarnation, logs } => (incarnation, logs),
             _ => (0, Vec::new()),
@@ -189,7 +189,7 @@ impl Broker {
     }
 
     /// Writes the logs to the page cache, flushing them if configured to.
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist(self.stable(), fx.params().flushes);
     }
 
@@ -202,7 +202,7 @@ impl Broker {
         self.replicas.get_mut(usize::from(partition)).filter(|replica| replica.leader == Some(id))
     }
 
-    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Timer(Timer::Heartbeat) => self.send_heartbeat(fx),
             Input::Message {
@@ -230,7 +230,7 @@ impl Broker {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Metadata => fx.send(from, Message::MetadataResponse { leaders: self.leaders() }),
             Message::Produce { partition, record, is_first } => {
@@ -252,7 +252,7 @@ impl Broker {
         }
     }
 
-    fn send_heartbeat(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&mut self, fx: &mut NodeEffects<'_>) {
         let (incarnation, version) = (self.incarnation, self.version);
         let body = match version {
             0 => Message::BrokerRegistration { incarnation },
@@ -268,7 +268,12 @@ impl Broker {
     }
 
     /// Applies the controller's metadata for one partition.
-    fn apply_metadata(&mut self, partition_id: TopicPartition, partition: Partition, fx: &mut Fx<'_>) {
+    fn apply_metadata(
+        &mut self,
+        partition_id: TopicPartition,
+        partition: Partition,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(replica) = self.replicas.get_mut(usize::from(partition_id)) else { return };
         replica.isr = partition.isr;
         replica.proposed_isr = None;
@@ -292,7 +297,7 @@ impl Broker {
 
     // Follower
 
-    fn send_fetch(&mut self, partition: TopicPartition, fx: &mut Fx<'_>) {
+    fn send_fetch(&mut self, partition: TopicPartition, fx: &mut NodeEffects<'_>) {
         let Some(replica) = self.replicas.get(usize::from(partition)) else { return };
         let Some(leader) = replica.leader.filter(|leader| *leader != fx.id()) else { return };
         let (epoch, offset, last_epoch) = (replica.epoch, replica.log.end(), replica.log.last_epoch());
@@ -310,7 +315,7 @@ impl Broker {
         records: &[(u64, Record)],
         high_watermark: u64,
         diverging: Option<(u32, u64)>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(replica) = self.replicas.get_mut(usize::from(partition)) else { return };
         let end = replica.log.end();
@@ -340,7 +345,7 @@ impl Broker {
         partition: TopicPartition,
         record: Record,
         is_first: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let (id, params, leaders) = (fx.id(), fx.params(), self.leaders());
         let should_reject =
@@ -389,7 +394,13 @@ impl Broker {
     }
 
     /// Appends a transaction marker, ignoring duplicates.
-    fn on_txn_marker(&mut self, from: NodeId, partition: TopicPartition, marker: Record, fx: &mut Fx<'_>) {
+    fn on_txn_marker(
+        &mut self,
+        from: NodeId,
+        partition: TopicPartition,
+        marker: Record,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(replica) = self.leader_replica(partition, fx.id()) else { return };
         let (client, sequence) = (marker.client, marker.sequence);
         let response = Message::WriteTxnMarkersResponse { partition, client, sequence };
@@ -415,7 +426,7 @@ impl Broker {
         partition: TopicPartition,
         epoch: u32,
         (offset, last_epoch, incarnation): (u64, u32, u32),
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let (params, version, id, own) = (fx.params(), self.version, fx.id(), self.incarnation);
         let Some(replica) = self.leader_replica(partition, id).filter(|replica| replica.epoch == epoch)
@@ -465,7 +476,7 @@ impl Broker {
     }
 
     /// Proposes removing a follower from the ISR after its lag timer expires.
-    fn on_lag_timeout(&mut self, partition: TopicPartition, follower: NodeId, fx: &mut Fx<'_>) {
+    fn on_lag_timeout(&mut self, partition: TopicPartition, follower: NodeId, fx: &mut NodeEffects<'_>) {
         let (version, own) = (self.version, (fx.id(), self.incarnation));
         let Some(replica) = self.leader_replica(partition, fx.id()) else { return };
         if !replica.isr.contains(&follower) {
@@ -479,7 +490,13 @@ impl Broker {
         fx.set_timer(Timer::Lag(partition, follower), fx.params().heartbeat_us);
     }
 
-    fn on_consumer_fetch(&mut self, from: NodeId, partition: TopicPartition, offset: u64, fx: &mut Fx<'_>) {
+    fn on_consumer_fetch(
+        &mut self,
+        from: NodeId,
+        partition: TopicPartition,
+        offset: u64,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let leaders = self.leaders();
         match self.leader_replica(partition, fx.id()) {
             Some(replica) => {
@@ -492,7 +509,7 @@ impl Broker {
 
     /// Advances the high watermark, sends due acknowledgements and serves pending fetches. The follower
     /// `requester` gets a response even if only the high watermark has changed.
-    fn advance(&mut self, partition: TopicPartition, requester: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn advance(&mut self, partition: TopicPartition, requester: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let (id, params) = (fx.id(), fx.params());
         let Some(replica) = self.leader_replica(partition, id) else { return };
         let high_watermark = replica.compute_high_watermark(id, params);
@@ -585,7 +602,7 @@ impl Replica {
         isr.map(|broker| if broker == own.0 { own } else { (broker, incarnation_of(broker)) }).collect()
     }
 
-    fn send_isr_proposal(&self, partition: TopicPartition, version: u32, fx: &mut Fx<'_>) {
+    fn send_isr_proposal(&self, partition: TopicPartition, version: u32, fx: &mut NodeEffects<'_>) {
         if let Some(isr) = self.proposed_isr.clone().filter(|_| self.leader == Some(fx.id())) {
             let body = Message::AlterPartition { partition, epoch: self.epoch, version, isr };
             fx.send(fx.params().controller(), body);

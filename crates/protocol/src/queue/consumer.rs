@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::log::Record;
 use super::message::{Command, Leaders, Message, Reply, Timer};
 use super::note::Note;
-use super::{CommitMode, Fx, Queue, Stable, TopicPartition, merge_leaders, next_broker};
+use super::{CommitMode, NodeEffects, Queue, Stable, TopicPartition, merge_leaders, next_broker};
 
 /// The phase of a consumer's poll loop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -85,13 +85,13 @@ pub struct Consumer {
 const LATEST: u64 = u64::MAX;
 
 impl Consumer {
-    pub(super) fn boot(stable: Stable, fx: &Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &NodeEffects<'_>) -> Self {
         let app_state =
             if let Stable::Consumer(app_state) = stable { app_state } else { AppState::default() };
         Self { leaders: fx.params().initial_leaders(), app_state, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Poll } => {
                 self.polls.push_back(op);
@@ -117,7 +117,7 @@ impl Consumer {
         }
     }
 
-    fn on_message(&mut self, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::MetadataResponse { leaders }
                 if merge_leaders(&mut self.leaders, &leaders) && self.phase == Phase::Fetching =>
@@ -156,14 +156,14 @@ impl Consumer {
 
     // Group membership
 
-    fn send_heartbeat(&self, is_leaving: bool, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&self, is_leaving: bool, fx: &mut NodeEffects<'_>) {
         let (epoch, owned) = (self.epoch, self.owned.keys().copied().collect());
         fx.send(fx.params().controller(), Message::ConsumerGroupHeartbeat { epoch, owned, is_leaving });
         fx.set_timer(Timer::GroupHeartbeat, fx.params().heartbeat_us);
     }
 
     /// Leaves the group after `max.poll.interval.ms` without a poll, freeing this member's partitions.
-    fn leave_group(&mut self, fx: &mut Fx<'_>) {
+    fn leave_group(&mut self, fx: &mut NodeEffects<'_>) {
         if self.epoch > 0 {
             self.send_heartbeat(true, fx);
             fx.cancel_timer(Timer::GroupHeartbeat);
@@ -172,7 +172,12 @@ impl Consumer {
         }
     }
 
-    fn on_assignment(&mut self, epoch: u32, partitions: &[(TopicPartition, Option<u64>)], fx: &mut Fx<'_>) {
+    fn on_assignment(
+        &mut self,
+        epoch: u32,
+        partitions: &[(TopicPartition, Option<u64>)],
+        fx: &mut NodeEffects<'_>,
+    ) {
         if epoch == 0 && self.epoch > 0 {
             // The session expired and the partitions were revoked, so rejoin.
             (self.epoch, self.owned) = (0, VecMap::new());
@@ -206,7 +211,7 @@ impl Consumer {
 
     // Polling and processing
 
-    fn poll(&mut self, fx: &mut Fx<'_>) {
+    fn poll(&mut self, fx: &mut NodeEffects<'_>) {
         if self.phase != Phase::Idle || self.polls.is_empty() {
             return;
         }
@@ -219,7 +224,7 @@ impl Consumer {
         self.send_fetches(fx);
     }
 
-    fn send_fetches(&self, fx: &mut Fx<'_>) {
+    fn send_fetches(&self, fx: &mut NodeEffects<'_>) {
         for (&partition, &offset) in &self.owned {
             if let Some((Some(leader), epoch)) = self.leaders.get(usize::from(partition)) {
                 let body = Message::Fetch { partition, epoch: *epoch, offset, last_epoch: 0, incarnation: 0 };
@@ -229,19 +234,19 @@ impl Consumer {
     }
 
     /// Ends an empty poll and refreshes metadata, since the leader may have changed.
-    fn on_poll_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_poll_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(broker) = next_broker(&mut self.metadata_requests, fx) {
             fx.send(broker, Message::Metadata);
         }
         self.finish_poll(fx);
     }
 
-    fn process_next(&mut self, fx: &mut Fx<'_>) {
+    fn process_next(&mut self, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Working;
         fx.set_timer(Timer::Work, fx.params().work_us);
     }
 
-    fn on_processed(&mut self, fx: &mut Fx<'_>) {
+    fn on_processed(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(batch) = &mut self.batch else { return };
         if let Some((offset, record)) = batch.records.pop_front() {
             batch.done += 1;
@@ -261,7 +266,7 @@ impl Consumer {
         }
     }
 
-    fn commit(&mut self, fx: &mut Fx<'_>) {
+    fn commit(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(batch) = &mut self.batch else { return };
         self.phase = Phase::Committing;
         batch.epoch = self.epoch;
@@ -270,7 +275,13 @@ impl Consumer {
         fx.set_timer(Timer::Request, fx.params().request_us);
     }
 
-    fn on_committed(&mut self, partition: TopicPartition, offset: u64, is_ok: bool, fx: &mut Fx<'_>) {
+    fn on_committed(
+        &mut self,
+        partition: TopicPartition,
+        offset: u64,
+        is_ok: bool,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(batch) = &self.batch else { return };
         if self.phase != Phase::Committing || (batch.partition, batch.end) != (partition, offset) {
             return;
@@ -288,7 +299,7 @@ impl Consumer {
     }
 
     /// Replies to the current poll and starts the next one.
-    fn finish_poll(&mut self, fx: &mut Fx<'_>) {
+    fn finish_poll(&mut self, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Idle;
         let batch = self.batch.take();
         if let Some(batch) = batch.as_ref().filter(|_| std::mem::take(&mut self.is_revoking)) {

@@ -8,7 +8,7 @@ use super::group::Group;
 use super::message::{Message, Timer};
 use super::note::{ElectionReason, Note};
 use super::transaction::Transaction;
-use super::{Fx, Params, Queue, Reply, Rule, Stable, TopicPartition};
+use super::{NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The controller's metadata for one partition.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -52,7 +52,7 @@ pub struct Controller {
 }
 
 impl Controller {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let controller = match stable {
             Stable::Controller(controller) => *controller,
             _ => Self::new(fx.params()),
@@ -84,7 +84,7 @@ impl Controller {
         }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::BrokerRegistration { incarnation } } => {
                 self.on_registration(from, incarnation, fx);
@@ -111,18 +111,18 @@ impl Controller {
         }
     }
 
-    pub(super) fn persist(&self, fx: &mut Fx<'_>) {
+    pub(super) fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable::Controller(Box::new(self.clone())));
     }
 
-    fn send_metadata(&self, broker: NodeId, fx: &mut Fx<'_>) {
+    fn send_metadata(&self, broker: NodeId, fx: &mut NodeEffects<'_>) {
         let incarnation = self.brokers.get(&broker).map_or(0, |registration| registration.incarnation);
         let (version, partitions) = (self.version, self.partitions.clone());
         fx.send(broker, Message::PartitionChange { incarnation, version, partitions });
     }
 
     /// Registers a broker. A restarted one may have lost records, so it is removed from every ISR.
-    fn on_registration(&mut self, broker: NodeId, incarnation: u32, fx: &mut Fx<'_>) {
+    fn on_registration(&mut self, broker: NodeId, incarnation: u32, fx: &mut NodeEffects<'_>) {
         let Some(registration) = self.brokers.get_mut(&broker) else { return };
         if incarnation <= registration.incarnation {
             return self.send_metadata(broker, fx);
@@ -140,7 +140,13 @@ impl Controller {
         }
     }
 
-    fn on_broker_heartbeat(&mut self, broker: NodeId, incarnation: u32, version: u32, fx: &mut Fx<'_>) {
+    fn on_broker_heartbeat(
+        &mut self,
+        broker: NodeId,
+        incarnation: u32,
+        version: u32,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(registration) =
             self.brokers.get_mut(&broker).filter(|registration| registration.incarnation == incarnation)
         else {
@@ -156,7 +162,7 @@ impl Controller {
     }
 
     /// Removes a broker from every ISR and elects new leaders for its partitions.
-    fn remove_from_isrs(&mut self, broker: NodeId, has_restarted: bool, fx: &mut Fx<'_>) {
+    fn remove_from_isrs(&mut self, broker: NodeId, has_restarted: bool, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         for partition in &mut self.partitions {
             let mut isr = partition.isr.clone();
@@ -176,7 +182,7 @@ impl Controller {
     }
 
     /// Elects a leader for each leaderless partition and broadcasts the metadata.
-    fn elect_leaders(&mut self, fx: &mut Fx<'_>) {
+    fn elect_leaders(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let is_live =
             |broker: &NodeId| self.brokers.get(broker).is_some_and(|registration| !registration.is_fenced);
@@ -197,7 +203,7 @@ impl Controller {
         self.publish_metadata(fx);
     }
 
-    fn publish_metadata(&mut self, fx: &mut Fx<'_>) {
+    fn publish_metadata(&mut self, fx: &mut NodeEffects<'_>) {
         self.version += 1;
         self.persist(fx);
         let live_brokers = self
@@ -215,7 +221,7 @@ impl Controller {
         partition_id: TopicPartition,
         epoch_and_version: (u32, u32),
         isr: &[(NodeId, u32)],
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let is_current = |(broker, incarnation): &(NodeId, u32)| {
             self.brokers.get(broker) == Some(&Registration { incarnation: *incarnation, is_fenced: false })

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Controller, Fx, Params, Rule, TopicPartition};
+use super::{Controller, NodeEffects, Params, Rule, TopicPartition};
 
 /// A member of the group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +34,7 @@ pub struct Group {
 }
 
 impl Group {
-    pub(super) fn start_session_timers(&self, fx: &mut Fx<'_>) {
+    pub(super) fn start_session_timers(&self, fx: &mut NodeEffects<'_>) {
         for &member in self.members.keys() {
             fx.set_timer(Timer::GroupSession(member), fx.params().session_us);
         }
@@ -62,7 +62,7 @@ impl Controller {
         epoch: u32,
         owned: &[TopicPartition],
         is_leaving: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if is_leaving {
             return self.remove_member(from, fx);
@@ -97,7 +97,7 @@ impl Controller {
     }
 
     /// Removes a member that left or timed out, freeing its partitions.
-    pub(super) fn remove_member(&mut self, member: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn remove_member(&mut self, member: NodeId, fx: &mut NodeEffects<'_>) {
         if self.group.members.remove(&member).is_some() {
             fx.cancel_timer(Timer::GroupSession(member));
             self.persist(fx);
@@ -111,7 +111,7 @@ impl Controller {
         epoch: u32,
         partition: TopicPartition,
         offset: u64,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let member = self.group.members.get(&from);
         let is_owner = member.is_some_and(|it| it.epoch == epoch && it.held.contains(&partition));

@@ -21,7 +21,6 @@ mod broker;
 mod consumer;
 mod controller;
 mod group;
-pub mod jobs;
 mod log;
 mod message;
 mod note;
@@ -30,6 +29,7 @@ mod producer;
 mod tests;
 mod topic;
 mod transaction;
+pub mod work_queue;
 
 pub use broker::{Broker, Follower, MAX_POLL_RECORDS, ProducerState, Replica};
 pub use consumer::{AppState, Batch, Consumer, Phase};
@@ -294,7 +294,7 @@ pub enum Queue {
     Consumer(Consumer),
 }
 
-type Fx<'a> = Effects<'a, Queue>;
+type NodeEffects<'a> = Effects<'a, Queue>;
 
 impl Protocol for Queue {
     type Message = Message;
@@ -305,7 +305,7 @@ impl Protocol for Queue {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.params().is_producer(fx.id()) => Self::Producer(Producer::boot(fx)),
             _ if fx.id().is_client() => Self::Consumer(Consumer::boot(stable, fx)),
@@ -314,7 +314,7 @@ impl Protocol for Queue {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match (self, input) {
             (Self::Controller(controller), input) => controller.handle(input, fx),
             (Self::Broker(broker), input) => broker.handle(input, fx),
@@ -344,7 +344,7 @@ fn merge_leaders(known: &mut Leaders, received: &[(Option<NodeId>, u32)]) -> boo
 }
 
 /// Returns the next broker to query for metadata, in round-robin order.
-fn next_broker(request_count: &mut u32, fx: &Fx<'_>) -> Option<NodeId> {
+fn next_broker(request_count: &mut u32, fx: &NodeEffects<'_>) -> Option<NodeId> {
     *request_count = request_count.wrapping_add(1);
     let params = fx.params();
     params.brokers().nth(*request_count as usize % usize::from(params.brokers.max(1)))

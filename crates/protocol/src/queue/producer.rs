@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::log::{Record, RecordId, RecordKind};
 use super::message::{Command, Leaders, Message, ProduceResult, Reply, Timer};
 use super::note::Note;
-use super::{Acks, Fx, Queue, Rule, TopicPartition, merge_leaders, next_broker};
+use super::{Acks, NodeEffects, Queue, Rule, TopicPartition, merge_leaders, next_broker};
 
 /// The progress of a send command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -82,12 +82,12 @@ pub struct Producer {
 }
 
 impl Producer {
-    pub(super) fn boot(fx: &Fx<'_>) -> Self {
+    pub(super) fn boot(fx: &NodeEffects<'_>) -> Self {
         let next_sequence = vec![0; usize::from(fx.params().partitions)];
         Self { leaders: fx.params().initial_leaders(), next_sequence, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Queue>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Send { value, count } } => {
                 self.enqueue(op, value, count, true, fx);
@@ -103,7 +103,7 @@ impl Producer {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         let attempt = self.jobs.front().map(|job| (job.attempt, job.step));
         match body {
             Message::MetadataResponse { leaders } if merge_leaders(&mut self.leaders, &leaders) => {
@@ -142,7 +142,7 @@ impl Producer {
         }
     }
 
-    fn enqueue(&mut self, op: u64, value: u32, count: u32, is_commit: bool, fx: &mut Fx<'_>) {
+    fn enqueue(&mut self, op: u64, value: u32, count: u32, is_commit: bool, fx: &mut NodeEffects<'_>) {
         let attempt = RecordId { op, index: 0 };
         self.jobs.push_back(PendingSend {
             attempt,
@@ -157,7 +157,7 @@ impl Producer {
         }
     }
 
-    fn start(&mut self, fx: &mut Fx<'_>) {
+    fn start(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().transactions {
             fx.set_timer(Timer::Delivery, fx.params().delivery_us);
         }
@@ -168,7 +168,7 @@ impl Producer {
     }
 
     /// Moves the oldest command in phase `step` to its next phase.
-    fn advance(&mut self, step: SendPhase, fx: &mut Fx<'_>) {
+    fn advance(&mut self, step: SendPhase, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let Some(job) = self.jobs.iter_mut().find(|job| job.step == step) else { return };
         job.step = match step {
@@ -191,7 +191,7 @@ impl Producer {
     }
 
     /// Sends the coordinator request that the oldest command is waiting on.
-    fn send_coordinator_request(&self, fx: &mut Fx<'_>) {
+    fn send_coordinator_request(&self, fx: &mut NodeEffects<'_>) {
         let Some(&job) = self.jobs.front() else { return };
         let body = match (job.step, self.id) {
             (SendPhase::Adding, Some((_, epoch))) => {
@@ -212,7 +212,7 @@ impl Producer {
     // Records
 
     /// Sends the unsent records that fit in the in-flight window.
-    fn send_records(&mut self, fx: &mut Fx<'_>) {
+    fn send_records(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         if params.idempotence && self.id.is_none() {
             return;
@@ -252,7 +252,7 @@ impl Producer {
         stamp: RecordId,
         result: ProduceResult,
         is_stale: bool,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let params = fx.params();
         let Some(index) = self.unacked.iter().position(|it| it.stamp == stamp) else { return };
@@ -285,7 +285,7 @@ impl Producer {
     }
 
     /// Completes the commands whose records are all acknowledged, and refills the in-flight window.
-    fn complete_acked(&mut self, fx: &mut Fx<'_>) {
+    fn complete_acked(&mut self, fx: &mut NodeEffects<'_>) {
         if self.unacked.is_empty() {
             fx.cancel_timer(Timer::Request);
         }
@@ -308,7 +308,7 @@ impl Producer {
         }
     }
 
-    fn resend(&mut self, fx: &mut Fx<'_>) {
+    fn resend(&mut self, fx: &mut NodeEffects<'_>) {
         let sent = self.unacked.iter_mut().filter(|pending| pending.is_sent);
         let count = sent.map(|pending| pending.is_sent = false).count() as u64;
         if count > 0 {
@@ -318,7 +318,7 @@ impl Producer {
     }
 
     /// Retries after a timeout, refreshing metadata in case the leader changed.
-    fn on_request_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_request_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if self.unacked.is_empty() || (fx.params().idempotence && self.id.is_none()) {
             return self.send_coordinator_request(fx);
         }
@@ -333,7 +333,7 @@ impl Producer {
 
     /// Aborts the transaction on a delivery timeout or fatal error. Once a commit has been requested it may
     /// have succeeded, so the only safe action is to keep retrying it.
-    fn abort_transaction(&mut self, fx: &mut Fx<'_>) {
+    fn abort_transaction(&mut self, fx: &mut NodeEffects<'_>) {
         let retries_commit = fx.params().is_enabled(Rule::CommitIsRetried);
         let Some(job) = self.jobs.front_mut() else { return };
         if job.step == SendPhase::Ending && (retries_commit || !job.is_commit) {
@@ -352,7 +352,7 @@ impl Producer {
         self.send_coordinator_request(fx);
     }
 
-    fn on_transaction_ended(&mut self, is_commit: bool, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_transaction_ended(&mut self, is_commit: bool, epoch: u32, fx: &mut NodeEffects<'_>) {
         let Some(mut job) = self.jobs.pop_front() else { return };
         fx.cancel_timer(Timer::Request);
         fx.cancel_timer(Timer::Delivery);

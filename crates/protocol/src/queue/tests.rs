@@ -7,7 +7,7 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
 
 /// The controller n1, the brokers n2 to n4, a producer c1, and consumers.
-type Table = test_cluster::TestCluster<Queue, ProcessedRecords>;
+type Cluster = test_cluster::TestCluster<Queue, ProcessedRecords>;
 
 /// The values that consumers processed at each partition and offset.
 #[derive(Default)]
@@ -27,7 +27,7 @@ const SOLE_PARTITION: TopicPartition = TopicPartition::new(0, 1);
 
 const SEND: Command = Command::Send { value: 1, count: 1 };
 
-impl Table {
+impl Cluster {
     fn for_queue(params: Params, consumers: u16) -> Self {
         let (brokers, clients) = (params.brokers, params.producers + consumers);
         let mut cluster = Self::new(params, &[(1, CONTROLLER), (brokers, BROKER)], clients);
@@ -67,7 +67,7 @@ const fn without_rule(rule: Rule) -> DisabledRules {
 
 #[test]
 fn record_is_acked_once_whole_isr_has_it() {
-    let mut cluster = Table::for_queue(Params::default(), 0);
+    let mut cluster = Cluster::for_queue(Params::default(), 0);
     let op = cluster.command(c(1), SEND);
     let held = cluster.settle_dropping(|envelope| envelope.from == n(4) && envelope.to == n(2));
     assert_eq!((cluster.log(2), cluster.log(3), cluster.log(4)), (vec![1], vec![1], vec![1]));
@@ -80,7 +80,7 @@ fn record_is_acked_once_whole_isr_has_it() {
 
 #[test]
 fn writes_are_rejected_below_min_isr() {
-    let mut cluster = Table::for_queue(Params::default(), 0);
+    let mut cluster = Cluster::for_queue(Params::default(), 0);
     let op = cluster.command(c(1), SEND);
     cluster.settle_dropping(|envelope| envelope.to == n(4));
     cluster.expire_lag(4);
@@ -101,7 +101,7 @@ fn writes_are_rejected_below_min_isr() {
 #[test]
 fn truncated_replica_leads_only_without_elr() {
     for (without, is_lost) in [(DisabledRules(0), false), (without_rule(Rule::EligibleLeader), true)] {
-        let mut cluster = Table::for_queue(Params { without, ..Params::default() }, 0);
+        let mut cluster = Cluster::for_queue(Params { without, ..Params::default() }, 0);
         // Writes are instant here; the loss of the page cache is simulated below by truncating the log.
         cluster.disk_us = 0;
         let op = cluster.command(c(1), SEND);
@@ -134,7 +134,7 @@ fn truncated_replica_leads_only_without_elr() {
 #[test]
 fn idempotence_deduplicates_retries() {
     for idempotence in [true, false] {
-        let mut cluster = Table::for_queue(Params { idempotence, ..Params::default() }, 0);
+        let mut cluster = Cluster::for_queue(Params { idempotence, ..Params::default() }, 0);
         cluster.command(c(1), SEND);
         cluster.settle_dropping(|envelope| {
             envelope.to == c(1) && matches!(envelope.body, Message::ProduceResponse { .. })
@@ -150,7 +150,7 @@ fn idempotence_deduplicates_retries() {
 fn late_record_does_not_open_a_transaction() {
     for (without, hangs) in [(DisabledRules(0), false), (without_rule(Rule::EpochPerTransaction), true)] {
         let params = Params { transactions: true, read_committed: true, without, ..Params::default() };
-        let mut cluster = Table::for_queue(params, 0);
+        let mut cluster = Cluster::for_queue(params, 0);
         let op = cluster.command(c(1), SEND);
         let late = cluster.settle_dropping(|envelope| matches!(envelope.body, Message::Produce { .. }));
         assert_eq!(late.len(), 1);
@@ -170,7 +170,7 @@ fn late_record_does_not_open_a_transaction() {
 fn transaction_stays_atomic_across_coordinator_crash() {
     for (without, is_split) in [(DisabledRules(0), false), (without_rule(Rule::AtomicCommit), true)] {
         let params = Params { topics: 2, partitions: 2, transactions: true, without, ..Params::default() };
-        let mut cluster = Table::for_queue(params, 0);
+        let mut cluster = Cluster::for_queue(params, 0);
         cluster.command(c(1), Command::Send { value: 10, count: 2 });
         cluster.settle_dropping(|envelope| {
             envelope.to == n(3) && matches!(envelope.body, Message::WriteTxnMarkers { .. })
@@ -195,7 +195,7 @@ fn transaction_stays_atomic_across_coordinator_crash() {
 #[test]
 fn consumer_is_assigned_only_subscribed_topics() {
     let params = Params { topics: 2, partitions: 4, one_topic_each: true, ..Params::default() };
-    let mut cluster = Table::for_queue(params, 2);
+    let mut cluster = Cluster::for_queue(params, 2);
     for client in [c(2), c(3)] {
         cluster.command(client, Command::Poll);
         cluster.settle();
@@ -215,10 +215,10 @@ fn consumer_is_assigned_only_subscribed_topics() {
 
 #[test]
 fn partition_is_reassigned_only_after_release() {
-    let mut cluster = Table::for_queue(Params { partitions: 2, ..Params::default() }, 2);
+    let mut cluster = Cluster::for_queue(Params { partitions: 2, ..Params::default() }, 2);
     cluster.command(c(2), Command::Poll);
     cluster.settle();
-    let owned = |cluster: &Table, client| match cluster.node(client) {
+    let owned = |cluster: &Cluster, client| match cluster.node(client) {
         Queue::Consumer(consumer) => consumer.owned.keys().map(|it| usize::from(*it)).collect::<Vec<_>>(),
         other => panic!("{other:?}"),
     };
@@ -258,7 +258,7 @@ fn random_runs_lose_no_acknowledged_record() {
             without,
             ..Params::default()
         };
-        let mut cluster = Table::for_queue(params, 2);
+        let mut cluster = Cluster::for_queue(params, 2);
         cluster.rng = test_cluster::TestRng(seed);
         cluster.disk_us = 2_000;
         cluster.network =

@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::log::{Record, RecordId, RecordKind};
 use super::message::{Message, Timer};
 use super::note::Note;
-use super::{Controller, Fx, Rule, TopicPartition};
+use super::{Controller, NodeEffects, Rule, TopicPartition};
 
 /// The state of a producer's transaction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -50,7 +50,7 @@ pub struct Transaction {
 }
 
 impl Controller {
-    pub(super) fn start_transaction_timers(&self, fx: &mut Fx<'_>) {
+    pub(super) fn start_transaction_timers(&self, fx: &mut NodeEffects<'_>) {
         for (&client, transaction) in &self.transactions {
             if transaction.state == TransactionState::Ongoing {
                 fx.set_timer(Timer::Transaction(client), fx.params().transaction_us);
@@ -60,7 +60,7 @@ impl Controller {
     }
 
     /// Dispatches a message to the group or transaction coordinator.
-    pub(super) fn on_coordinator_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_coordinator_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::ConsumerGroupHeartbeat { epoch, owned, is_leaving } => {
                 self.on_group_heartbeat(from, epoch, &owned, is_leaving, fx);
@@ -81,7 +81,7 @@ impl Controller {
     }
 
     /// Assigns a producer ID, first aborting any transaction that an earlier instance left open.
-    fn init_producer(&mut self, client: NodeId, fx: &mut Fx<'_>) {
+    fn init_producer(&mut self, client: NodeId, fx: &mut NodeEffects<'_>) {
         if !fx.params().transactions {
             self.last_producer += 1;
             self.persist(fx);
@@ -108,7 +108,7 @@ impl Controller {
         epoch: u32,
         attempt: RecordId,
         partitions: &[TopicPartition],
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(transaction) = self.transactions.get_mut(&client).filter(|it| it.epoch == epoch) else {
             return;
@@ -127,7 +127,13 @@ impl Controller {
         fx.send(client, Message::AddPartitionsToTxnResponse { attempt });
     }
 
-    fn end_transaction(&mut self, client: NodeId, attempt: RecordId, is_commit: bool, fx: &mut Fx<'_>) {
+    fn end_transaction(
+        &mut self,
+        client: NodeId,
+        attempt: RecordId,
+        is_commit: bool,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let Some(transaction) = self.transactions.get_mut(&client) else { return };
         match transaction.last {
             // The response was lost. Repeat the recorded outcome, whatever this request asks for.
@@ -148,14 +154,14 @@ impl Controller {
     }
 
     /// Aborts a transaction that has been open for too long.
-    pub(super) fn on_transaction_timeout(&mut self, client: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn on_transaction_timeout(&mut self, client: NodeId, fx: &mut NodeEffects<'_>) {
         if self.transactions.get(&client).is_some_and(|it| it.state == TransactionState::Ongoing) {
             self.decide(client, false, fx);
         }
     }
 
     /// Persists the outcome, then starts writing markers.
-    fn decide(&mut self, client: NodeId, is_commit: bool, fx: &mut Fx<'_>) {
+    fn decide(&mut self, client: NodeId, is_commit: bool, fx: &mut NodeEffects<'_>) {
         let Some(transaction) = self.transactions.get_mut(&client) else { return };
         transaction.state =
             if is_commit { TransactionState::PrepareCommit } else { TransactionState::PrepareAbort };
@@ -171,7 +177,7 @@ impl Controller {
         self.write_markers(fx);
     }
 
-    pub(super) fn write_markers(&self, fx: &mut Fx<'_>) {
+    pub(super) fn write_markers(&self, fx: &mut NodeEffects<'_>) {
         let bumps_epoch = fx.params().is_enabled(Rule::EpochPerTransaction);
         for (&client, transaction) in &self.transactions {
             let kind = match transaction.state {
@@ -203,7 +209,7 @@ impl Controller {
         client: NodeId,
         partition: TopicPartition,
         sequence: u32,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(transaction) = self.transactions.get_mut(&client) else { return };
         let is_decided =
@@ -217,7 +223,7 @@ impl Controller {
     }
 
     /// Finishes a transaction whose markers are all written, and responds to the producer.
-    fn complete(&mut self, client: NodeId, fx: &mut Fx<'_>) {
+    fn complete(&mut self, client: NodeId, fx: &mut NodeEffects<'_>) {
         let bumps_epoch = fx.params().is_enabled(Rule::EpochPerTransaction);
         let Some(transaction) = self.transactions.get_mut(&client) else { return };
         let is_starting = std::mem::take(&mut transaction.is_starting);

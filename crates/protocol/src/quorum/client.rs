@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
 use super::version::{Record, Records, Version, Writer, dominates, items, merge};
-use super::{Fx, Quorum, Rule, Stable, Versioning};
+use super::{NodeEffects, Quorum, Rule, Stable, Versioning};
 
 /// The phase of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -75,14 +75,14 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let incarnation = stable.incarnation.saturating_add(1);
         fx.persist_forced(Stable { incarnation, ..Stable::default() });
         let (queue, written, reads) = (VecDeque::new(), VecMap::new(), VecDeque::new());
         Self { incarnation, call: None, queue, written, reads, last: None }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Quorum>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Quorum>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
@@ -107,7 +107,7 @@ impl Client {
         }
     }
 
-    fn start_next(&mut self, fx: &mut Fx<'_>) {
+    fn start_next(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -127,7 +127,7 @@ impl Client {
 
     /// Ends the query phase once R servers have responded. A read that does not compare versions also waits
     /// for the key's first replica, until the retry timer fires.
-    fn try_finish_query(&mut self, timed_out: bool, fx: &mut Fx<'_>) {
+    fn try_finish_query(&mut self, timed_out: bool, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call.as_mut().filter(|call| call.phase == Phase::Querying) else { return };
         let (params, key) = (fx.params(), call.command.key());
         let mut replicas = params.replicas_of(key, &fx.node_config().servers);
@@ -160,7 +160,7 @@ impl Client {
         }
     }
 
-    fn finish_read(&mut self, key: u8, newest: Records, fx: &mut Fx<'_>) {
+    fn finish_read(&mut self, key: u8, newest: Records, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         fx.note(Note::Read { key, items: items(&newest), siblings: newest.len() as u8 });
         let up_to_date = call.responses.values().filter(|records| dominates(records, &newest)).count();
@@ -174,7 +174,7 @@ impl Client {
     }
 
     /// Sends a read's result to a replica whose response was stale.
-    fn read_repair(&self, replica: NodeId, op: u64, key: u8, records: &Records, fx: &mut Fx<'_>) {
+    fn read_repair(&self, replica: NodeId, op: u64, key: u8, records: &Records, fx: &mut NodeEffects<'_>) {
         let Some(read) = self.reads.iter().find(|read| read.op == op) else { return };
         let params = fx.params();
         let repairs = params.is_enabled(Rule::ReadRepair) && params.is_enabled(Rule::NewestVersion);
@@ -185,7 +185,7 @@ impl Client {
         }
     }
 
-    fn begin_write(&mut self, mut seen: Records, fx: &mut Fx<'_>) {
+    fn begin_write(&mut self, mut seen: Records, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         let key = call.command.key();
         merge(&mut seen, self.written.entry(key).or_default());
@@ -209,7 +209,7 @@ impl Client {
     }
 
     /// Completes the operation once W servers have acknowledged.
-    fn try_finish_store(&mut self, fx: &mut Fx<'_>) {
+    fn try_finish_store(&mut self, fx: &mut NodeEffects<'_>) {
         let quorum = usize::from(fx.params().write_quorum);
         let Some(call) = self.call.as_mut().filter(|call| call.stored.len() >= quorum) else { return };
         let (key, records) = (call.command.key(), std::mem::take(&mut call.records));
@@ -220,7 +220,7 @@ impl Client {
         self.complete(reply, fx);
     }
 
-    fn on_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(call) = &self.call else { return };
         let key = call.command.key();
         let is_writing = call.phase == Phase::Storing && call.command != Command::Read { key };
@@ -228,7 +228,7 @@ impl Client {
         self.complete(if is_writing { Reply::Unknown } else { Reply::Unavailable }, fx);
     }
 
-    fn complete(&mut self, reply: Reply, fx: &mut Fx<'_>) {
+    fn complete(&mut self, reply: Reply, fx: &mut NodeEffects<'_>) {
         if let Some(call) = self.call.take() {
             if let Reply::Value { records, .. } = &reply {
                 self.reads.push_back(PastRead { op: call.op, records: records.clone() });
@@ -242,7 +242,7 @@ impl Client {
         self.start_next(fx);
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         self.try_finish_query(true, fx);
         let Some(call) = self.call.as_ref().filter(|_| fx.params().is_enabled(Rule::AskAgain)) else {
             return;
@@ -256,7 +256,7 @@ impl Client {
 }
 
 impl Operation {
-    fn begin_storing(&mut self, records: Records, fx: &mut Fx<'_>) {
+    fn begin_storing(&mut self, records: Records, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Storing;
         self.records = records;
         self.send_to_replicas(fx);
@@ -270,7 +270,7 @@ impl Operation {
     }
 
     /// Sends the current request to the replicas that have not responded, and starts the retry timer.
-    fn send_to_replicas(&self, fx: &mut Fx<'_>) {
+    fn send_to_replicas(&self, fx: &mut NodeEffects<'_>) {
         let replicas = fx.params().replicas_of(self.command.key(), &fx.node_config().servers);
         replicas
             .filter(|&replica| self.is_awaiting(replica))
@@ -279,7 +279,7 @@ impl Operation {
     }
 
     /// Sends the current request to one fallback server per unresponsive replica.
-    fn send_to_fallbacks(&self, fx: &mut Fx<'_>) {
+    fn send_to_fallbacks(&self, fx: &mut NodeEffects<'_>) {
         let (params, key) = (fx.params(), self.command.key());
         let silent =
             params.replicas_of(key, &fx.node_config().servers).filter(|&replica| self.is_awaiting(replica));
@@ -291,7 +291,7 @@ impl Operation {
         }
     }
 
-    fn send_request(&self, server: NodeId, hint: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn send_request(&self, server: NodeId, hint: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let (op, key) = (self.op, self.command.key());
         let message = match self.phase {
             Phase::Querying => Message::Get { op, key },
@@ -302,7 +302,7 @@ impl Operation {
 }
 
 /// Returns the version for a new write. Except with wall clocks, it dominates every version in `seen`.
-fn next_version(seen: &Records, writer: Writer, fx: &mut Fx<'_>) -> Version {
+fn next_version(seen: &Records, writer: Writer, fx: &mut NodeEffects<'_>) -> Version {
     let highest = seen.iter().map(|record| record.version.number()).max().unwrap_or(0);
     match fx.params().versions {
         Versioning::Number => Version::Number(highest.saturating_add(1), writer),

@@ -148,7 +148,7 @@ pub enum Quorum {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Quorum>;
+type NodeEffects<'a> = Effects<'a, Quorum>;
 
 impl Protocol for Quorum {
     type Message = Message;
@@ -159,7 +159,7 @@ impl Protocol for Quorum {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id().is_client() {
             Self::Client(Client::boot(&stable, fx))
         } else {
@@ -167,7 +167,7 @@ impl Protocol for Quorum {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Replica(replica) => replica.handle(input, fx),
             Self::Client(client) => client.handle(input, fx),

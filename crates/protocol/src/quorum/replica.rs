@@ -7,7 +7,7 @@ use serde::{Serialize, Serializer};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
 use super::version::{Record, Records, Version, merge};
-use super::{Fx, MAX_KEYS, Quorum, Rule, Stable};
+use super::{MAX_KEYS, NodeEffects, Quorum, Rule, Stable};
 
 /// A subtree of the Merkle tree over all keys, numbered as in a binary heap: 1 is the root, with children 2
 /// and 3.
@@ -56,7 +56,7 @@ pub struct Replica {
 }
 
 impl Replica {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let Stable { store, hints, .. } = stable;
         if !hints.is_empty() {
             fx.set_timer(Timer::Handoff, fx.params().handoff_us);
@@ -69,7 +69,7 @@ impl Replica {
         Self { store, hints, comparisons: 0 }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Quorum>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Quorum>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Handoff) => self.send_hints(fx),
@@ -79,7 +79,7 @@ impl Replica {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Get { op, key } => {
                 fx.send(from, Message::Found { op, key, records: self.versions_with_hints(key) });
@@ -130,7 +130,7 @@ impl Replica {
     }
 
     /// Merges `records` into the store. Returns whether anything changed.
-    fn store(&mut self, key: u8, records: &Records, fx: &mut Fx<'_>) -> bool {
+    fn store(&mut self, key: u8, records: &Records, fx: &mut NodeEffects<'_>) -> bool {
         let own = self.store.entry(key).or_default();
         let has_changed = merge(own, records);
         let is_deleted = own.iter().all(|record| record.items.is_empty());
@@ -147,7 +147,7 @@ impl Replica {
         has_changed
     }
 
-    fn store_hint(&mut self, owner: NodeId, key: u8, records: &Records, fx: &mut Fx<'_>) {
+    fn store_hint(&mut self, owner: NodeId, key: u8, records: &Records, fx: &mut NodeEffects<'_>) {
         let is_first = self.hints.is_empty();
         if merge(self.hints.entry((owner, key)).or_default(), records) {
             self.persist(fx);
@@ -159,12 +159,12 @@ impl Replica {
         }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         let stable = Stable { incarnation: 0, store: self.store.clone(), hints: self.hints.clone() };
         fx.persist(stable, fx.params().is_enabled(Rule::StableStorage));
     }
 
-    fn send_hints(&self, fx: &mut Fx<'_>) {
+    fn send_hints(&self, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::HintedHandoff) {
             return;
         }
@@ -177,7 +177,7 @@ impl Replica {
     }
 
     /// Sends the next peer the root hash over the keys that both replicate.
-    fn start_anti_entropy(&mut self, fx: &mut Fx<'_>) {
+    fn start_anti_entropy(&mut self, fx: &mut NodeEffects<'_>) {
         let peers: Vec<NodeId> =
             fx.node_config().peers().filter(|&peer| shared_keys(peer, fx).next().is_some()).collect();
         if let Some(&peer) = peers.get(self.comparisons as usize % peers.len().max(1)) {
@@ -187,7 +187,7 @@ impl Replica {
         fx.set_timer(Timer::AntiEntropy, fx.params().anti_entropy_us);
     }
 
-    fn on_hash(&self, from: NodeId, branch: Subtree, hash: u32, fx: &mut Fx<'_>) {
+    fn on_hash(&self, from: NodeId, branch: Subtree, hash: u32, fx: &mut NodeEffects<'_>) {
         if self.hash(branch, from, fx) == hash {
             return fx.note(Note::SameBranch { branch, with: from });
         }
@@ -203,7 +203,7 @@ impl Replica {
     }
 
     /// Computes the Merkle hash of a subtree, omitting keys that `peer` does not replicate.
-    fn hash(&self, branch: Subtree, peer: NodeId, fx: &Fx<'_>) -> u32 {
+    fn hash(&self, branch: Subtree, peer: NodeId, fx: &NodeEffects<'_>) -> u32 {
         let (key, last) = branch.key_range();
         if key < last {
             let children = branch.children().map(|child| self.hash(child, peer, fx));
@@ -215,7 +215,7 @@ impl Replica {
 }
 
 /// Returns the keys that both this node and `peer` replicate.
-fn shared_keys<'a>(peer: NodeId, fx: &Fx<'a>) -> impl Iterator<Item = u8> + use<'a> {
+fn shared_keys<'a>(peer: NodeId, fx: &NodeEffects<'a>) -> impl Iterator<Item = u8> + use<'a> {
     let (node_config, own) = (fx.node_config(), fx.id());
     let holds = move |key: u8, id: NodeId| {
         node_config.params.replicas_of(key, &node_config.servers).any(|it| it == id)

@@ -8,11 +8,11 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
-type Table = test_cluster::TestCluster<Quorum, History>;
+type Cluster = test_cluster::TestCluster<Quorum, StaleReadOracle>;
 
 /// An oracle that detects stale reads. Time is measured in steps.
 #[derive(Default)]
-struct History {
+struct StaleReadOracle {
     step: u64,
     /// The start and, if it completed, the end of each write, by value.
     writes: BTreeMap<u32, (u64, Option<u64>)>,
@@ -24,7 +24,7 @@ struct History {
     stale: Vec<String>,
 }
 
-impl TestOracle<Quorum> for History {
+impl TestOracle<Quorum> for StaleReadOracle {
     fn on_step(&mut self, _: NodeId, _: &Quorum) {
         self.step += 1;
     }
@@ -60,7 +60,7 @@ const fn without_rule(rule: Rule) -> DisabledRules {
     DisabledRules(1 << rule as u64)
 }
 
-impl Table {
+impl Cluster {
     fn for_quorum(without: DisabledRules, versions: Versioning) -> Self {
         Self::new(Params { without, versions, ..Params::default() }, &[(5, 0)], 2)
     }
@@ -94,7 +94,7 @@ impl Table {
 #[test]
 fn stale_replica_is_outvoted_and_repaired() {
     for (without, read) in [(ALL_RULES, 2), (without_rule(Rule::NewestVersion), 1)] {
-        let mut cluster = Table::for_quorum(without, Versioning::Number);
+        let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.write(1, 2, &[2, 3]);
         assert_eq!((cluster.stored(1), cluster.stored(2)), (vec![1], vec![2]));
@@ -107,7 +107,7 @@ fn stale_replica_is_outvoted_and_repaired() {
 
 #[test]
 fn timeout_fails_reads_and_leaves_writes_indeterminate() {
-    let mut cluster = Table::for_quorum(ALL_RULES, Versioning::Number);
+    let mut cluster = Cluster::for_quorum(ALL_RULES, Versioning::Number);
     cluster.command(c(1), Command::Read { key: 1 });
     cluster.in_flight.clear();
     cluster.fire(c(1), Timer::Timeout);
@@ -124,7 +124,7 @@ fn timeout_fails_reads_and_leaves_writes_indeterminate() {
 #[test]
 fn write_back_prevents_read_inversion() {
     for (without, second) in [(ALL_RULES, 2), (without_rule(Rule::WriteBack), 1)] {
-        let mut cluster = Table::for_quorum(without, Versioning::Number);
+        let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.command(c(1), Command::Write { key: 1, value: 2 });
         cluster.deliver_matching(|envelope| !matches!(envelope.body, Message::Put { .. }));
@@ -144,7 +144,7 @@ fn write_back_prevents_read_inversion() {
 
 #[test]
 fn fallback_stores_hint_and_hands_it_off() {
-    let mut cluster = Table::for_quorum(DYNAMO, Versioning::Number);
+    let mut cluster = Cluster::for_quorum(DYNAMO, Versioning::Number);
     cluster.command(c(1), Command::Write { key: 1, value: 7 });
     for _ in 0..2 {
         cluster.settle_dropping(|envelope| !envelope.to.is_client() && envelope.to.number() < 4);
@@ -164,7 +164,7 @@ fn fallback_stores_hint_and_hands_it_off() {
 #[test]
 fn vector_clocks_keep_concurrent_writes() {
     for (versions, seen) in [(Versioning::Vector, vec![6, 7]), (Versioning::Number, vec![7])] {
-        let mut cluster = Table::for_quorum(DYNAMO, versions);
+        let mut cluster = Cluster::for_quorum(DYNAMO, versions);
         cluster.command(c(1), Command::Add { key: 1, value: 6 });
         cluster.command(c(2), Command::Add { key: 1, value: 7 });
         cluster.deliver_matching(|envelope| {
@@ -182,7 +182,7 @@ fn vector_clocks_keep_concurrent_writes() {
 #[test]
 fn merkle_tree_finds_the_differing_key() {
     let mut cluster =
-        Table::new(Params { without: without_rule(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
+        Cluster::new(Params { without: without_rule(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
     for key in 1..=MAX_KEYS {
         cluster.execute_on(1, Command::Write { key, value: u32::from(key) }, &[1, 2, 3]);
     }
@@ -203,7 +203,7 @@ fn merkle_tree_finds_the_differing_key() {
 #[test]
 fn deleted_value_reappears_without_tombstones() {
     for (without, read) in [(ALL_RULES, vec![]), (without_rule(Rule::Tombstone), vec![7])] {
-        let mut cluster = Table::for_quorum(without, Versioning::Number);
+        let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 7, &[1, 2, 3]);
         cluster.execute_on(1, Command::Delete { key: 1 }, &[1, 2]);
         assert_eq!(cluster.read(2, &[2, 3]), read, "{without:?}");
@@ -238,8 +238,8 @@ fn every_rule_has_a_note() {
 }
 
 /// Runs two clients that write and read one key under random faults.
-fn random_run(params: Params, seed: u64) -> Table {
-    let mut cluster = Table::new(params, &[(5, 0)], 2);
+fn random_run(params: Params, seed: u64) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(5, 0)], 2);
     (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
     cluster.network =
         Network { latency_us: 5_000, tail_latency_us: 60_000, loss_percent: 10, duplicate_percent: 5 };

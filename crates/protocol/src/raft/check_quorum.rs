@@ -6,20 +6,20 @@
 
 use faultscope_core::NodeId;
 
-use super::Fx;
+use super::NodeEffects;
 use super::message::Timer;
 use super::note::Note;
 use super::server::Server;
 
 impl Server {
     /// Starts a new check period, after an election win or responses from a majority.
-    pub(super) fn restart_quorum_check(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn restart_quorum_check(&mut self, fx: &mut NodeEffects<'_>) {
         self.heard_from.clear();
         self.reset_election_timer(fx);
     }
 
     /// Records a follower's response in the leader's current term.
-    pub(super) fn record_follower_contact(&mut self, from: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn record_follower_contact(&mut self, from: NodeId, fx: &mut NodeEffects<'_>) {
         if !fx.params().checks_quorum() {
             return;
         }
@@ -35,7 +35,7 @@ impl Server {
     }
 
     /// Steps down because no majority responded in time, unless this server is a majority on its own.
-    pub(super) fn on_quorum_timeout(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_quorum_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if !fx.params().checks_quorum() {
             return;
         }

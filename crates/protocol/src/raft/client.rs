@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::log::LogOperation;
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::Note;
-use super::{Fx, Raft, Rule, Stable};
+use super::{NodeEffects, Raft, Rule, Stable};
 
 /// A client's outstanding request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -51,7 +51,7 @@ impl Client {
         Self { last_serial: stable.last_serial, call: None, queue: VecDeque::new(), leader_hint: None }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
@@ -65,7 +65,7 @@ impl Client {
         }
     }
 
-    fn start_next_request(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_request(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -79,13 +79,13 @@ impl Client {
 
     /// Allocates and persists a serial number. Reusing one after a crash would make a new command look like a
     /// duplicate.
-    fn allocate_serial(&mut self, fx: &mut Fx<'_>) -> u64 {
+    fn allocate_serial(&mut self, fx: &mut NodeEffects<'_>) -> u64 {
         self.last_serial += 1;
         fx.persist_forced(Stable { last_serial: self.last_serial, ..Stable::default() });
         self.last_serial
     }
 
-    fn send_request(&mut self, server: NodeId, fx: &mut Fx<'_>) {
+    fn send_request(&mut self, server: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         call.server = server;
         call.attempts += 1;
@@ -110,7 +110,7 @@ impl Client {
         serial: u64,
         value: Option<Value>,
         leader_hint: Option<NodeId>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(call) = self.call.filter(|call| call.serial == serial) else { return };
         match value {
@@ -132,7 +132,7 @@ impl Client {
         }
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call else { return };
         let servers = &fx.node_config().servers;
         let count = servers.len().max(1);
@@ -154,7 +154,7 @@ impl Client {
     }
 }
 
-fn random_server(fx: &mut Fx<'_>) -> Option<NodeId> {
+fn random_server(fx: &mut NodeEffects<'_>) -> Option<NodeId> {
     let servers = &fx.node_config().servers;
     let index = fx.choose("first server", u32::try_from(servers.len()).unwrap_or(0));
     servers.get(usize::try_from(index).ok()?).copied()

@@ -17,7 +17,7 @@ use super::membership_config::{MemberSet, MembershipConfig};
 use super::message::{Message, Reply, Timer, Value};
 use super::note::Note;
 use super::server::{Role, Server};
-use super::{Fx, MembershipMode, Rule};
+use super::{MembershipMode, NodeEffects, Rule};
 
 /// A requested membership change that the leader has not appended yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -41,7 +41,7 @@ impl Server {
     }
 
     /// Adopts the configuration in the entry just added to the log, if it contains one.
-    pub(super) fn adopt_config(&mut self, op: &LogOperation, fx: &mut Fx<'_>) {
+    pub(super) fn adopt_config(&mut self, op: &LogOperation, fx: &mut NodeEffects<'_>) {
         if let LogOperation::Config { members, outgoing, .. } = *op
             && fx.params().is_enabled(Rule::Config)
         {
@@ -52,7 +52,7 @@ impl Server {
 
     /// Adopts the latest committed configuration, in the flawed mode where configurations do not apply on
     /// append.
-    pub(super) fn adopt_committed_config(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn adopt_committed_config(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().is_enabled(Rule::Config) || !fx.params().allows_membership_changes() {
             return;
         }
@@ -66,7 +66,7 @@ impl Server {
 
     /// Returns the configuration in effect at `index`, taken from the log, the snapshot or the initial
     /// cluster, in that order.
-    pub(super) fn config_at(&self, index: u64, fx: &Fx<'_>) -> MembershipConfig {
+    pub(super) fn config_at(&self, index: u64, fx: &NodeEffects<'_>) -> MembershipConfig {
         let mut indexes = (self.log.snapshot_index() + 1..=index).rev();
         let found = indexes.find_map(|index| match self.log.get(index)?.op {
             LogOperation::Config { members, outgoing, .. } => {
@@ -79,7 +79,7 @@ impl Server {
     }
 
     /// Starts a membership change, replacing any pending one.
-    pub(super) fn begin_change(&mut self, change: MembershipChange, fx: &mut Fx<'_>) {
+    pub(super) fn begin_change(&mut self, change: MembershipChange, fx: &mut NodeEffects<'_>) {
         let voters = self.config.voters();
         self.next_index.retain(|&server, _| voters.contains(server));
         self.match_index.retain(|&server, _| voters.contains(server));
@@ -95,7 +95,7 @@ impl Server {
     }
 
     /// Asks all known servers to add this one, and schedules a retry. Only the leader acts on the request.
-    pub(super) fn request_join(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn request_join(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(serial) = self.entering else { return };
         for server in fx.node_config().peers() {
             self.send(server, Message::AddServer { serial, server: fx.id() }, fx);
@@ -105,7 +105,7 @@ impl Server {
 
     /// Completes the pending join command once a configuration that includes this server is known to be
     /// committed.
-    pub(super) fn complete_join(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn complete_join(&mut self, fx: &mut NodeEffects<'_>) {
         let is_member = self.is_config_settled() && self.config.members.contains(fx.id());
         if let Some(op) = self.entering.take_if(|_| is_member) {
             self.persist_if_dirty(fx);
@@ -115,14 +115,14 @@ impl Server {
     }
 
     /// Discards the pending change. A client will retry, and a direct command is rejected.
-    pub(super) fn cancel_change(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn cancel_change(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(change) = self.change.take().filter(|change| change.client == fx.id()) {
             fx.reply(change.serial, Reply::NotLeader { leader_hint: None });
         }
     }
 
     /// Appends the pending change if its preconditions hold.
-    pub(super) fn advance_change(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn advance_change(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(change) = self.change.filter(|change| self.can_append_change(change, fx)) else { return };
         self.change = None;
         let old = self.config.members;
@@ -139,7 +139,7 @@ impl Server {
         }
     }
 
-    fn can_append_change(&self, change: &MembershipChange, fx: &Fx<'_>) -> bool {
+    fn can_append_change(&self, change: &MembershipChange, fx: &NodeEffects<'_>) -> bool {
         let is_caught_up = |server: NodeId| {
             !fx.params().is_enabled(Rule::CatchUp)
                 || self.config.voters().contains(server)
@@ -161,7 +161,7 @@ impl Server {
         serial: u64,
         members: MemberSet,
         outgoing: MemberSet,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) -> u64 {
         let index = self.append(LogOperation::Config { client, serial, members, outgoing }, fx);
         self.sync_replication_targets(fx);
@@ -171,7 +171,7 @@ impl Server {
 
     /// Updates a leader's replication state to track exactly the current voters and any server that is
     /// catching up.
-    fn sync_replication_targets(&mut self, fx: &Fx<'_>) {
+    fn sync_replication_targets(&mut self, fx: &NodeEffects<'_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -189,7 +189,7 @@ impl Server {
 
     /// Continues a change after the leader's commit index advances. A committed joint configuration is
     /// followed by the new one, and a leader whose removal is committed steps down.
-    pub(super) fn advance_config(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn advance_config(&mut self, fx: &mut NodeEffects<'_>) {
         if self.role != Role::Leader || self.config.index > self.commit_index {
             return;
         }

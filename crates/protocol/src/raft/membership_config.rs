@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use serde::{Serialize, Serializer};
 
-use super::Fx;
+use super::NodeEffects;
 
 /// A bit set of the servers `n1` to `n16`. Other ids are ignored.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -93,7 +93,7 @@ pub struct MembershipConfig {
 
 impl MembershipConfig {
     /// Returns the initial configuration, which is empty for a server that joined later.
-    pub(super) fn initial(fx: &Fx<'_>) -> Self {
+    pub(super) fn initial(fx: &NodeEffects<'_>) -> Self {
         let servers = &fx.node_config().servers;
         if !servers.contains(&fx.id()) {
             return Self::default();

@@ -244,7 +244,7 @@ pub enum Raft {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Raft>;
+type NodeEffects<'a> = Effects<'a, Raft>;
 
 impl Protocol for Raft {
     type Message = Message;
@@ -255,7 +255,7 @@ impl Protocol for Raft {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id().is_client() {
             Self::Client(Client::boot(&stable))
         } else {
@@ -263,7 +263,7 @@ impl Protocol for Raft {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Server(server) => server.handle(input, fx),
             Self::Client(client) => client.handle(input, fx),

@@ -5,14 +5,14 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 
-use super::Fx;
+use super::NodeEffects;
 use super::message::{Message, Timer};
 use super::note::{Note, VoteDenialReason};
 use super::server::{Role, Server};
 
 impl Server {
     /// Requests pre-votes for the next term, without changing the current term or vote.
-    pub(super) fn start_pre_vote(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn start_pre_vote(&mut self, fx: &mut NodeEffects<'_>) {
         self.role = Role::PreCandidate;
         self.leader_id = None;
         self.votes_granted = VecSet::from([fx.id()]);
@@ -38,7 +38,7 @@ impl Server {
         term: u64,
         candidate: NodeId,
         last_log: (u64, u64),
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let refusal = if term <= self.current_term {
             Some(VoteDenialReason::StaleTerm)
@@ -65,14 +65,20 @@ impl Server {
     }
 
     /// Counts a pre-vote, and starts an election on reaching a majority.
-    pub(super) fn on_pre_vote_reply(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
+    pub(super) fn on_pre_vote_reply(
+        &mut self,
+        from: NodeId,
+        term: u64,
+        vote_granted: bool,
+        fx: &mut NodeEffects<'_>,
+    ) {
         if self.role == Role::PreCandidate && term == self.current_term + 1 && vote_granted {
             self.votes_granted.insert(from);
             self.campaign_if_pre_vote_won(fx);
         }
     }
 
-    fn campaign_if_pre_vote_won(&mut self, fx: &mut Fx<'_>) {
+    fn campaign_if_pre_vote_won(&mut self, fx: &mut NodeEffects<'_>) {
         if self.config.is_majority(|server| self.votes_granted.contains(&server)) {
             self.become_candidate(fx);
         }
@@ -85,7 +91,7 @@ impl Server {
     }
 
     /// Records leader contact for the minimum election timeout, if the variant needs it.
-    pub(super) fn remember_leader(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn remember_leader(&mut self, fx: &mut NodeEffects<'_>) {
         if fx.params().remembers_leader() {
             self.heard_leader = true;
             fx.set_timer(Timer::LeaderMemory, fx.params().election_timeout_us.0);

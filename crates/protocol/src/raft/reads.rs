@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::{Role, Server};
-use super::{Fx, ReadMode, Rule};
+use super::{NodeEffects, ReadMode, Rule};
 
 /// A read that the leader cannot serve yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -61,7 +61,7 @@ impl Server {
         client: NodeId,
         serial: u64,
         key: u8,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) -> bool {
         let can_serve_now = match fx.params().reads {
             ReadMode::Log => return false,
@@ -83,12 +83,12 @@ impl Server {
         true
     }
 
-    fn has_lease(&mut self, fx: &mut Fx<'_>) -> bool {
+    fn has_lease(&mut self, fx: &mut NodeEffects<'_>) -> bool {
         fx.now_us() < self.reads.lease_until_us
     }
 
     /// Sends a round of heartbeats.
-    pub(super) fn start_heartbeat_round(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn start_heartbeat_round(&mut self, fx: &mut NodeEffects<'_>) {
         self.reads.round += 1;
         let round = self.reads.round;
         if fx.params().has_leases() {
@@ -117,7 +117,7 @@ impl Server {
         term: u64,
         round: u64,
         leader_commit: u64,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if !self.rejects_leader(term) {
             self.on_leader_contact(from, fx);
@@ -126,7 +126,13 @@ impl Server {
         self.send(from, Message::HeartbeatReply { term: self.current_term, round }, fx);
     }
 
-    pub(super) fn on_heartbeat_reply(&mut self, from: NodeId, term: u64, round: u64, fx: &mut Fx<'_>) {
+    pub(super) fn on_heartbeat_reply(
+        &mut self,
+        from: NodeId,
+        term: u64,
+        round: u64,
+        fx: &mut NodeEffects<'_>,
+    ) {
         if self.role == Role::Leader && term == self.current_term {
             let latest = self.reads.acknowledged.entry(from).or_insert(0);
             *latest = round.max(*latest);
@@ -136,7 +142,7 @@ impl Server {
 
     /// Extends the lease and serves pending reads, based on the latest round that a majority has
     /// acknowledged.
-    fn process_confirmed_round(&mut self, fx: &mut Fx<'_>) {
+    fn process_confirmed_round(&mut self, fx: &mut NodeEffects<'_>) {
         let confirmed = self.confirmed_round(fx.id());
         if fx.params().has_leases() {
             let lease_us = lease_us(fx.params().election_timeout_us.0, fx.params().drift_bound_ppm);
@@ -159,13 +165,13 @@ impl Server {
     }
 
     /// Serves the pending reads that are ready. Called after entries are applied.
-    pub(super) fn serve_ready_reads(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn serve_ready_reads(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.reads.waiting.is_empty() {
             self.serve_confirmed_reads(self.confirmed_round(fx.id()), fx);
         }
     }
 
-    fn serve_confirmed_reads(&mut self, confirmed: u64, fx: &mut Fx<'_>) {
+    fn serve_confirmed_reads(&mut self, confirmed: u64, fx: &mut NodeEffects<'_>) {
         let applied = self.last_applied;
         let (ready, rest) = std::mem::take(&mut self.reads.waiting)
             .into_iter()
@@ -177,7 +183,7 @@ impl Server {
         }
     }
 
-    fn serve_read(&mut self, client: NodeId, serial: u64, key: u8, fx: &mut Fx<'_>) {
+    fn serve_read(&mut self, client: NodeId, serial: u64, key: u8, fx: &mut NodeEffects<'_>) {
         let value = Value::Read(self.values.get(&key).copied());
         self.note(Note::ReadFromState { index: self.last_applied }, fx);
         if client.is_client() {
@@ -188,7 +194,7 @@ impl Server {
     }
 
     /// Discards pending reads on losing leadership. Clients will retry, and direct commands are rejected.
-    pub(super) fn cancel_reads(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn cancel_reads(&mut self, fx: &mut NodeEffects<'_>) {
         let reads = std::mem::take(&mut self.reads);
         for read in reads.waiting.iter().filter(|read| !read.client.is_client()) {
             fx.reply(read.serial, Reply::NotLeader { leader_hint: None });

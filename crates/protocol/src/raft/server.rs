@@ -13,7 +13,7 @@ use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::{Note, VoteDenialReason};
 use super::reads::ReadState;
 use super::snapshot::Snapshot;
-use super::{Fx, Raft, ReadMode, Rule, Stable};
+use super::{NodeEffects, Raft, ReadMode, Rule, Stable};
 
 /// The time for which a former leader waits for the outcome of a direct command, in maximum election timeouts.
 const COMMAND_TIMEOUT_FACTOR: u64 = 5;
@@ -89,7 +89,7 @@ pub struct Server {
 }
 
 impl Server {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let needs_initial_log = fx.params().unequal_logs && stable == Stable::default();
         let stable = if needs_initial_log { unequal_initial_state(fx) } else { stable };
         let snapshot = stable.snapshot.as_deref().cloned().unwrap_or_default();
@@ -131,7 +131,7 @@ impl Server {
         server
     }
 
-    pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Raft>, fx: &mut NodeEffects<'_>) {
         self.compact_if_needed(fx);
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
@@ -156,7 +156,7 @@ impl Server {
         self.config.voters().without(id).iter()
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::RequestVote { term, candidate_id, last_log_index, last_log_term } => {
                 self.on_request_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
@@ -197,7 +197,7 @@ impl Server {
     }
 
     /// Handles the messages that are not in Figure 2.
-    fn on_extension_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_extension_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::PreVote { term, candidate_id, last_log_index, last_log_term } => {
                 self.on_pre_vote(from, term, candidate_id, (last_log_term, last_log_index), fx);
@@ -246,7 +246,7 @@ impl Server {
     }
 
     /// Adopts `term` and reverts to follower if it is higher than the current term (§5.1).
-    pub(super) fn observe_term(&mut self, term: u64, fx: &mut Fx<'_>) {
+    pub(super) fn observe_term(&mut self, term: u64, fx: &mut NodeEffects<'_>) {
         if term > self.current_term && fx.params().is_enabled(Rule::Servers2) {
             self.current_term = term;
             self.voted_for = None;
@@ -259,7 +259,7 @@ impl Server {
         }
     }
 
-    pub(super) fn become_follower(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn become_follower(&mut self, fx: &mut NodeEffects<'_>) {
         if self.role == Role::Follower {
             return;
         }
@@ -283,7 +283,7 @@ impl Server {
 
     /// Samples a new election timeout. Called on AppendEntries from the current leader, on granting a vote
     /// and on starting an election.
-    pub(super) fn reset_election_timer(&self, fx: &mut Fx<'_>) {
+    pub(super) fn reset_election_timer(&self, fx: &mut NodeEffects<'_>) {
         let (low_us, high_us) = fx.params().election_timeout_us;
         let is_randomized = fx.params().is_enabled(Rule::RandomTimeout);
         let after_us = if is_randomized { fx.delay_us("election timeout", low_us..high_us) } else { low_us };
@@ -293,7 +293,7 @@ impl Server {
     // Elections (§5.2, §5.4.1).
 
     /// Starts a PreVote round or an election. On a leader, the timer is the CheckQuorum deadline.
-    fn on_election_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_election_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if self.role == Role::Leader {
             return self.on_quorum_timeout(fx);
         }
@@ -312,7 +312,7 @@ impl Server {
     }
 
     /// Starts an election in a new term.
-    pub(super) fn become_candidate(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn become_candidate(&mut self, fx: &mut NodeEffects<'_>) {
         self.role = Role::Candidate;
         self.current_term += u64::from(fx.params().is_enabled(Rule::Candidates1));
         self.voted_for = Some(fx.id());
@@ -341,7 +341,7 @@ impl Server {
         term: u64,
         candidate: NodeId,
         last_log: (u64, u64),
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if fx.params().has_sticky_leader() && self.has_recent_leader() {
             // The leader's lease depends on neither granting the vote nor adopting the term (dissertation
@@ -373,7 +373,7 @@ impl Server {
         term: u64,
         candidate: NodeId,
         last_log: (u64, u64),
-        fx: &Fx<'_>,
+        fx: &NodeEffects<'_>,
     ) -> Option<VoteDenialReason> {
         let has_voted =
             self.voted_for.is_some_and(|voted| voted != candidate) || self.is_candidate_or_leader();
@@ -390,7 +390,7 @@ impl Server {
 
     /// Returns whether a log ending at the given `(term, index)` is less up to date than this server's
     /// (§5.4.1).
-    pub(super) fn is_less_up_to_date(&self, last_log: (u64, u64), fx: &Fx<'_>) -> bool {
+    pub(super) fn is_less_up_to_date(&self, last_log: (u64, u64), fx: &NodeEffects<'_>) -> bool {
         last_log < (self.log.last_term(), self.log.last_index()) && fx.params().is_enabled(Rule::UpToDate)
     }
 
@@ -399,11 +399,11 @@ impl Server {
         matches!(self.role, Role::Candidate | Role::Leader)
     }
 
-    fn send_vote_reply(&mut self, to: NodeId, vote_granted: bool, fx: &mut Fx<'_>) {
+    fn send_vote_reply(&mut self, to: NodeId, vote_granted: bool, fx: &mut NodeEffects<'_>) {
         self.send(to, Message::RequestVoteReply { term: self.current_term, vote_granted }, fx);
     }
 
-    fn on_vote_reply(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut Fx<'_>) {
+    fn on_vote_reply(&mut self, from: NodeId, term: u64, vote_granted: bool, fx: &mut NodeEffects<'_>) {
         let is_valid_vote = vote_granted && self.config.voters().contains(from);
         if self.role == Role::Candidate && term == self.current_term && is_valid_vote {
             self.votes_granted.insert(from);
@@ -411,7 +411,7 @@ impl Server {
         }
     }
 
-    fn become_leader_if_elected(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader_if_elected(&mut self, fx: &mut NodeEffects<'_>) {
         let is_elected = self.config.is_majority(|server| self.votes_granted.contains(&server));
         if !is_elected && fx.params().is_enabled(Rule::Candidates2) {
             return;
@@ -438,7 +438,7 @@ impl Server {
 
     // Replication (§5.3).
 
-    fn send_heartbeats(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&mut self, fx: &mut NodeEffects<'_>) {
         if self.role != Role::Leader {
             return;
         }
@@ -465,7 +465,7 @@ impl Server {
         }
     }
 
-    pub(super) fn replicate(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn replicate(&mut self, fx: &mut NodeEffects<'_>) {
         for peer in self.peers(fx.id()) {
             self.replicate_to(peer, fx);
         }
@@ -477,7 +477,7 @@ impl Server {
     }
 
     /// Lets a sole voter commit once its entries are durable, since no follower will acknowledge them.
-    fn acknowledge_own_entries(&mut self, fx: &mut Fx<'_>) {
+    fn acknowledge_own_entries(&mut self, fx: &mut NodeEffects<'_>) {
         let last_index = self.log.last_index();
         if self.is_sole_voter(fx.id()) && last_index > self.commit_index {
             self.send_append_reply(fx.id(), true, last_index, 0, fx);
@@ -488,7 +488,7 @@ impl Server {
     ///
     /// The next index advances optimistically. If the message is lost, the following one fails the
     /// consistency check, and the response gives the index to retry from.
-    pub(super) fn replicate_to(&mut self, peer: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn replicate_to(&mut self, peer: NodeId, fx: &mut NodeEffects<'_>) {
         let next = self.next_index.get(&peer).copied().unwrap_or(1);
         if next <= self.log.snapshot_index() {
             return self.send_snapshot(peer, fx);
@@ -508,7 +508,7 @@ impl Server {
         self.send(peer, request, fx);
     }
 
-    pub(super) fn append(&mut self, op: LogOperation, fx: &mut Fx<'_>) -> u64 {
+    pub(super) fn append(&mut self, op: LogOperation, fx: &mut NodeEffects<'_>) -> u64 {
         let term = self.current_term;
         self.log.push(Entry { term, op });
         self.is_dirty = true;
@@ -527,7 +527,7 @@ impl Server {
         (prev_index, prev_term): (u64, u64),
         entries: Vec<Entry>,
         leader_commit: u64,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.rejects_leader(term) {
             return self.send_append_reply(from, false, 0, self.log.last_index() + 1, fx);
@@ -551,7 +551,7 @@ impl Server {
     }
 
     /// Follows the leader of the current term and resets the election timer.
-    pub(super) fn on_leader_contact(&mut self, leader: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn on_leader_contact(&mut self, leader: NodeId, fx: &mut NodeEffects<'_>) {
         self.become_follower(fx);
         self.leader_id = Some(leader);
         self.reset_election_timer(fx);
@@ -559,7 +559,7 @@ impl Server {
     }
 
     /// Advances a follower's commit index to `index`, which must be in its log.
-    pub(super) fn learn_commit(&mut self, index: u64, fx: &mut Fx<'_>) {
+    pub(super) fn learn_commit(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         if index > self.commit_index && fx.params().is_enabled(Rule::AppendEntries5) {
             self.commit_index = index;
             self.note(Note::LearnedCommit { index }, fx);
@@ -580,7 +580,7 @@ impl Server {
 
     /// Stores the entries that follow `prev_index`. The log is truncated only on a conflict, so a delayed
     /// message cannot remove newer entries.
-    fn store_entries(&mut self, prev_index: u64, entries: Vec<Entry>, fx: &mut Fx<'_>) {
+    fn store_entries(&mut self, prev_index: u64, entries: Vec<Entry>, fx: &mut NodeEffects<'_>) {
         for (offset, entry) in entries.into_iter().enumerate() {
             let index = prev_index + 1 + offset as u64;
             match self.log.term_at(index) {
@@ -597,7 +597,7 @@ impl Server {
         }
     }
 
-    fn truncate_log(&mut self, index: u64, fx: &mut Fx<'_>) {
+    fn truncate_log(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         self.log.truncate_from(index);
         self.is_dirty = true;
         if self.config.index >= index {
@@ -616,13 +616,13 @@ impl Server {
         success: bool,
         match_index: u64,
         retry_index: u64,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let term = self.current_term;
         self.send(to, Message::AppendEntriesReply { term, success, match_index, retry_index }, fx);
     }
 
-    fn on_append_accepted(&mut self, from: NodeId, match_index: u64, fx: &mut Fx<'_>) {
+    fn on_append_accepted(&mut self, from: NodeId, match_index: u64, fx: &mut NodeEffects<'_>) {
         let Some(matched) = self.match_index.get_mut(&from) else { return };
         if match_index > *matched {
             *matched = match_index;
@@ -641,7 +641,7 @@ impl Server {
     /// Moves the follower's next index back, even below its match index, so that a server that lost its disk
     /// catches up again. This terminates because each rejection gives an earlier index. A delayed rejection
     /// costs one redundant message.
-    fn on_append_rejected(&mut self, from: NodeId, retry_index: u64, fx: &mut Fx<'_>) {
+    fn on_append_rejected(&mut self, from: NodeId, retry_index: u64, fx: &mut NodeEffects<'_>) {
         let Some(next) = self.next_index.get_mut(&from) else { return };
         let target = retry_index.max(1);
         if target < *next {
@@ -653,7 +653,7 @@ impl Server {
     // Commitment (§5.3, §5.4.2).
 
     /// Commits the highest index replicated on a majority, if its entry is from the current term.
-    fn advance_commit(&mut self, fx: &mut Fx<'_>) {
+    fn advance_commit(&mut self, fx: &mut NodeEffects<'_>) {
         let MembershipConfig { members, outgoing, .. } = self.config;
         let replicated = self.majority_match_index(members, fx.id());
         let quorum_index = if outgoing.is_empty() {
@@ -676,13 +676,13 @@ impl Server {
     }
 
     /// Commits up to `index` if this server is a majority on its own.
-    fn on_own_write_durable(&mut self, index: u64, fx: &mut Fx<'_>) {
+    fn on_own_write_durable(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         if self.is_sole_voter(fx.id()) {
             self.commit_to(index, fx);
         }
     }
 
-    fn commit_to(&mut self, index: u64, fx: &mut Fx<'_>) {
+    fn commit_to(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         if index <= self.commit_index {
             return;
         }
@@ -701,7 +701,7 @@ impl Server {
 
     /// Notes, once per index, that an entry on a majority cannot be committed because it is from an earlier
     /// term.
-    fn note_blocked_commit(&mut self, index: u64, fx: &mut Fx<'_>) {
+    fn note_blocked_commit(&mut self, index: u64, fx: &mut NodeEffects<'_>) {
         if index > self.held_index {
             self.held_index = index;
             fx.note(Note::AwaitsOwnTerm { index, term: self.current_term });
@@ -715,7 +715,7 @@ impl Server {
     }
 
     /// Applies committed entries in order. The leader also responds to clients.
-    fn apply_committed(&mut self, fx: &mut Fx<'_>) {
+    fn apply_committed(&mut self, fx: &mut NodeEffects<'_>) {
         while self.last_applied < self.commit_index {
             let index = self.last_applied + 1;
             let Some(op) = self.log.get(index).map(|entry| entry.op) else { return };
@@ -731,7 +731,7 @@ impl Server {
 
     /// Responds to a direct command, unless it was submitted before a crash. A joint consensus change
     /// completes with its second entry, whichever leader appended it.
-    fn reply_to_direct_command(&mut self, serial: u64, reply: Reply, fx: &mut Fx<'_>) {
+    fn reply_to_direct_command(&mut self, serial: u64, reply: Reply, fx: &mut NodeEffects<'_>) {
         let entry = self.direct.iter().find(|&(_, &op)| op == serial).map(|(&index, _)| index);
         if let Some(op) = entry.and_then(|index| self.direct.remove(&index)) {
             Self::finish_direct_command(op, reply, fx);
@@ -739,7 +739,7 @@ impl Server {
     }
 
     /// Responds to a command that has been removed from [`Server::direct`].
-    pub(super) fn finish_direct_command(op: u64, reply: Reply, fx: &mut Fx<'_>) {
+    pub(super) fn finish_direct_command(op: u64, reply: Reply, fx: &mut NodeEffects<'_>) {
         fx.cancel_timer(Timer::Command(op));
         fx.reply(op, reply);
     }
@@ -770,7 +770,7 @@ impl Server {
 
     // Clients (§8).
 
-    fn on_client_request(&mut self, from: NodeId, serial: u64, op: LogOperation, fx: &mut Fx<'_>) {
+    fn on_client_request(&mut self, from: NodeId, serial: u64, op: LogOperation, fx: &mut NodeEffects<'_>) {
         if self.role != Role::Leader {
             return self.send_client_reply(from, serial, None, fx);
         }
@@ -789,7 +789,13 @@ impl Server {
     }
 
     /// Responds before the command is committed, which is deliberately flawed.
-    fn reply_before_commit(&mut self, client: NodeId, serial: u64, op: LogOperation, fx: &mut Fx<'_>) {
+    fn reply_before_commit(
+        &mut self,
+        client: NodeId,
+        serial: u64,
+        op: LogOperation,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let value = match op {
             LogOperation::Read { key, .. } => Value::Read(self.values.get(&key).copied()),
             _ => Value::Written,
@@ -797,7 +803,7 @@ impl Server {
         self.send_client_reply(client, serial, Some(value), fx);
     }
 
-    fn on_change_request(&mut self, change: MembershipChange, fx: &mut Fx<'_>) {
+    fn on_change_request(&mut self, change: MembershipChange, fx: &mut NodeEffects<'_>) {
         let MembershipChange { client, serial, .. } = change;
         if self.role != Role::Leader {
             return self.send_client_reply(client, serial, None, fx);
@@ -813,7 +819,7 @@ impl Server {
 
     /// Returns whether a command is neither executed nor in progress. Resends the cached result for a
     /// duplicate of the latest executed command.
-    fn admit_request(&mut self, client: NodeId, serial: u64, fx: &mut Fx<'_>) -> bool {
+    fn admit_request(&mut self, client: NodeId, serial: u64, fx: &mut NodeEffects<'_>) -> bool {
         match self.sessions.get(&client) {
             Some(&(last_serial, value)) if serial == last_serial => {
                 self.send_client_reply(client, serial, Some(value), fx);
@@ -842,13 +848,13 @@ impl Server {
         to: NodeId,
         serial: u64,
         value: Option<Value>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         self.send(to, Message::ClientReply { serial, value, leader_hint: self.leader_id }, fx);
     }
 
     /// Handles a command that the user submitted directly, outside any session.
-    fn on_command(&mut self, op: u64, body: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, op: u64, body: Command, fx: &mut NodeEffects<'_>) {
         if body == Command::Enter {
             self.entering = Some(op);
             self.complete_join(fx);
@@ -876,7 +882,7 @@ impl Server {
         self.begin_change(MembershipChange { client, serial: op, add, remove }, fx);
     }
 
-    fn append_direct(&mut self, op: u64, entry: LogOperation, fx: &mut Fx<'_>) {
+    fn append_direct(&mut self, op: u64, entry: LogOperation, fx: &mut NodeEffects<'_>) {
         let index = self.append(entry, fx);
         self.direct.insert(index, op);
         self.replicate(fx);
@@ -884,7 +890,7 @@ impl Server {
 
     // Persistence. State is written before any message or note that depends on it.
 
-    pub(super) fn persist_if_dirty(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn persist_if_dirty(&mut self, fx: &mut NodeEffects<'_>) {
         if !std::mem::take(&mut self.is_dirty) {
             return;
         }
@@ -898,12 +904,12 @@ impl Server {
         });
     }
 
-    pub(super) fn send(&mut self, to: NodeId, message: Message, fx: &mut Fx<'_>) {
+    pub(super) fn send(&mut self, to: NodeId, message: Message, fx: &mut NodeEffects<'_>) {
         self.persist_if_dirty(fx);
         fx.send(to, message);
     }
 
-    pub(super) fn note(&mut self, note: Note, fx: &mut Fx<'_>) {
+    pub(super) fn note(&mut self, note: Note, fx: &mut NodeEffects<'_>) {
         self.persist_if_dirty(fx);
         fx.note(note);
     }
@@ -911,7 +917,7 @@ impl Server {
 
 /// Returns the initial state for unequal logs: `n1` has the most entries from term 1, and each later server
 /// has one fewer.
-fn unequal_initial_state(fx: &Fx<'_>) -> Stable {
+fn unequal_initial_state(fx: &NodeEffects<'_>) -> Stable {
     let servers = &fx.node_config().servers;
     let Some(position) = servers.iter().position(|&server| server == fx.id()) else {
         return Stable::default();

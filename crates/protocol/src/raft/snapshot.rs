@@ -14,7 +14,7 @@ use super::membership_config::MembershipConfig;
 use super::message::{Message, Reply, Value};
 use super::note::Note;
 use super::server::Server;
-use super::{Fx, Log, LogOperation, Rule};
+use super::{Log, LogOperation, NodeEffects, Rule};
 
 /// The state that results from applying a log prefix.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +34,7 @@ pub struct Snapshot {
 impl Server {
     /// Takes a snapshot if enough entries have been applied since the last one. Runs before the next input,
     /// so that applied entries stay visible in the log for one step.
-    pub(super) fn compact_if_needed(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn compact_if_needed(&mut self, fx: &mut NodeEffects<'_>) {
         let threshold = u64::from(fx.params().snapshot_after);
         if threshold == 0 || self.last_applied < self.log.snapshot_index() + threshold {
             return;
@@ -53,7 +53,7 @@ impl Server {
     }
 
     /// Sends the snapshot to a follower that needs compacted entries.
-    pub(super) fn send_snapshot(&mut self, peer: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn send_snapshot(&mut self, peer: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(snapshot) = self.snapshot.as_deref().cloned() else { return };
         if !fx.params().is_enabled(Rule::InstallSnapshot) {
             return;
@@ -70,7 +70,7 @@ impl Server {
         term: u64,
         leader: NodeId,
         snapshot: Snapshot,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let index = snapshot.last_included_index;
         if self.rejects_leader(term) {
@@ -101,7 +101,7 @@ impl Server {
 
     /// Responds to the direct commands affected by an installed snapshot. They have no session, so their
     /// outcome is inferred, where possible, from the earlier log `old_log`.
-    fn resolve_direct_commands(&mut self, old_log: &Log, fx: &mut Fx<'_>) {
+    fn resolve_direct_commands(&mut self, old_log: &Log, fx: &mut NodeEffects<'_>) {
         let (index, config) = (self.log.snapshot_index(), self.config);
         let log_matched = old_log.term_at(index) == Some(self.log.snapshot_term());
         for (entry_index, op) in std::mem::take(&mut self.direct) {
@@ -122,7 +122,7 @@ impl Server {
         }
     }
 
-    fn send_snapshot_reply(&mut self, to: NodeId, match_index: u64, fx: &mut Fx<'_>) {
+    fn send_snapshot_reply(&mut self, to: NodeId, match_index: u64, fx: &mut NodeEffects<'_>) {
         let term = self.current_term;
         self.send(to, Message::InstallSnapshotReply { term, match_index }, fx);
     }

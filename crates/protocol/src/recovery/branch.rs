@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::account::{Account, Checkpoint, Event, ProcessedOrder};
 use super::message::{CheckpointReport, Message, Order, Reply, Timer};
 use super::note::Note;
-use super::{Bank, CheckpointMethod, Fx, Rule, Stable};
+use super::{CheckpointMethod, NodeEffects, RecoveryNode, Rule, Stable};
 
 /// The number of independent checkpoints kept in addition to the initial one.
 const MAX_INDEPENDENT_CHECKPOINTS: usize = 23;
@@ -84,7 +84,7 @@ pub struct BankBranch {
 }
 
 impl BankBranch {
-    pub(super) fn boot(saved: BranchStorage, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(saved: BranchStorage, fx: &mut NodeEffects<'_>) -> Self {
         let account = Account::new(fx.node_config().peers());
         let mut branch = Self { account, saved, ..Self::default() };
         let servers = &fx.node_config().servers;
@@ -108,7 +108,7 @@ impl BankBranch {
         branch
     }
 
-    pub(super) fn handle(&mut self, input: Input<Bank>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<RecoveryNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Checkpoint) => {
@@ -134,7 +134,7 @@ impl BankBranch {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Order { number, order } => self.on_order(from, number, order, fx),
             Message::Money { life, behind, total, .. } => {
@@ -169,7 +169,7 @@ impl BankBranch {
 
     // Transfers.
 
-    fn on_order(&mut self, client: NodeId, number: u32, order: Order, fx: &mut Fx<'_>) {
+    fn on_order(&mut self, client: NodeId, number: u32, order: Order, fx: &mut NodeEffects<'_>) {
         let last_number = self.account.served.get(&client).map_or(0, |served| served.number);
         if number > last_number {
             self.apply_event(Event::Order { client, number, order }, fx);
@@ -196,14 +196,14 @@ impl BankBranch {
         &mut self,
         client: NodeId,
         ProcessedOrder { number, is_done }: ProcessedOrder,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         self.answered.insert(client, number);
         fx.send(client, Message::Answer { number, is_done });
     }
 
     /// Applies an event. Under message logging, it is made durable before any resulting output.
-    fn apply_event(&mut self, event: Event, fx: &mut Fx<'_>) {
+    fn apply_event(&mut self, event: Event, fx: &mut NodeEffects<'_>) {
         self.account.apply(event);
         if fx.params().method == CheckpointMethod::Log {
             self.saved.log.push(event);
@@ -211,7 +211,7 @@ impl BankBranch {
         }
     }
 
-    fn receive_transfer(&mut self, from: NodeId, total: u32, fx: &mut Fx<'_>) {
+    fn receive_transfer(&mut self, from: NodeId, total: u32, fx: &mut NodeEffects<'_>) {
         let amount = total.saturating_sub(self.account.link(from).received);
         if amount == 0 {
             return;
@@ -243,7 +243,7 @@ impl BankBranch {
         incarnation: u32,
         acked_incarnation: u32,
         total: u32,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if acked_incarnation != self.saved.incarnation {
             return;
@@ -267,7 +267,7 @@ impl BankBranch {
     }
 
     /// Sends a message, or defers it while a two-phase checkpoint is undecided.
-    fn send_or_defer(&mut self, to: NodeId, message: Message, fx: &mut Fx<'_>) {
+    fn send_or_defer(&mut self, to: NodeId, message: Message, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         if self.tentative.is_some()
             && params.method == CheckpointMethod::TwoPhase
@@ -280,7 +280,7 @@ impl BankBranch {
     }
 
     /// Retransmits unacknowledged rollback announcements, transfers and checkpoint reports.
-    fn retransmit(&mut self, fx: &mut Fx<'_>) {
+    fn retransmit(&mut self, fx: &mut NodeEffects<'_>) {
         let peers: Vec<NodeId> = self.account.links.keys().copied().collect();
         for peer in peers {
             let link = self.account.link(peer);
@@ -301,7 +301,7 @@ impl BankBranch {
         }
     }
 
-    fn schedule_retry(&mut self, fx: &mut Fx<'_>) {
+    fn schedule_retry(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.will_retry {
             self.will_retry = true;
             fx.set_timer(Timer::Retry, fx.params().timeout_us);
@@ -310,7 +310,7 @@ impl BankBranch {
 
     // Checkpoints.
 
-    fn schedule_checkpoint(&self, offset_us: u64, fx: &mut Fx<'_>) {
+    fn schedule_checkpoint(&self, offset_us: u64, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         if !params.is_coordinated() {
             fx.set_timer(Timer::Checkpoint, params.interval_us.saturating_add(offset_us));
@@ -333,7 +333,7 @@ impl BankBranch {
         self.saved.checkpoints.iter().find(|checkpoint| checkpoint.number == self.saved.recovery_line)
     }
 
-    fn persist(&self, force: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, force: bool, fx: &mut NodeEffects<'_>) {
         fx.persist(Stable { saved: self.saved.clone(), ..Stable::default() }, force);
     }
 
@@ -341,7 +341,7 @@ impl BankBranch {
     ///
     /// With message logging it is, so older checkpoints and the log are discarded. Otherwise a cascading
     /// rollback may still need the older ones.
-    fn take_independent_checkpoint(&mut self, fx: &mut Fx<'_>) {
+    fn take_independent_checkpoint(&mut self, fx: &mut NodeEffects<'_>) {
         let number = self.saved.newest + 1;
         self.push_checkpoint(self.new_checkpoint(number));
         self.saved.recovery_line = number;
@@ -356,7 +356,7 @@ impl BankBranch {
         self.release_responses(fx);
     }
 
-    fn begin_round(&mut self, fx: &mut Fx<'_>) {
+    fn begin_round(&mut self, fx: &mut NodeEffects<'_>) {
         let number = self.saved.newest + 1;
         self.round = Some(CheckpointRound { number, reports: VecMap::new() });
         fx.set_timer(Timer::GiveUp, fx.params().timeout_us);
@@ -367,7 +367,7 @@ impl BankBranch {
         fx.node_config().peers().for_each(|peer| fx.send(peer, Message::TakeCheckpoint { number }));
     }
 
-    fn take_tentative_checkpoint(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn take_tentative_checkpoint(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         self.push_checkpoint(self.new_checkpoint(number));
         self.tentative = Some(number);
         self.persist(true, fx);
@@ -378,7 +378,7 @@ impl BankBranch {
 
     /// Records the local state and sends a marker on each channel. The number is persisted first so that it
     /// is recorded at most once.
-    fn start_snapshot(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn start_snapshot(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         self.saved.newest = number;
         let open = self.account.links.keys().copied().collect();
         self.recording = Some(SnapshotInProgress { checkpoint: self.new_checkpoint(number), open });
@@ -389,7 +389,7 @@ impl BankBranch {
         }
     }
 
-    fn on_marker(&mut self, from: NodeId, number: u32, total: u32, fx: &mut Fx<'_>) {
+    fn on_marker(&mut self, from: NodeId, number: u32, total: u32, fx: &mut NodeEffects<'_>) {
         // The marker's total makes up for transfers lost before it.
         self.receive_transfer(from, total, fx);
         if number > self.saved.newest {
@@ -413,7 +413,7 @@ impl BankBranch {
 
     /// Returns whether a transfer was sent after a marker that has not arrived. Such a transfer is dropped
     /// and retransmitted later.
-    fn overtakes_marker(&self, from: NodeId, after_checkpoint: u32, fx: &Fx<'_>) -> bool {
+    fn overtakes_marker(&self, from: NodeId, after_checkpoint: u32, fx: &NodeEffects<'_>) -> bool {
         let is_awaited = |entry: &SnapshotInProgress| {
             entry.checkpoint.number == after_checkpoint && entry.open.contains(&from)
         };
@@ -423,7 +423,7 @@ impl BankBranch {
     }
 
     /// Reports checkpoint `number` to the coordinator.
-    fn send_report(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn send_report(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         let Some(checkpoint) = self.saved.checkpoints.iter().find(|entry| entry.number == number) else {
             return;
         };
@@ -445,7 +445,7 @@ impl BankBranch {
 
     /// Collects a report at the coordinator, and commits once all branches have reported and agree on all
     /// incarnations.
-    fn on_report(&mut self, from: NodeId, number: u32, state: CheckpointReport, fx: &mut Fx<'_>) {
+    fn on_report(&mut self, from: NodeId, number: u32, state: CheckpointReport, fx: &mut NodeEffects<'_>) {
         let Some(round) = self.round.as_mut().filter(|round| round.number == number) else {
             return if from == fx.id() {
                 self.discard_checkpoint(number, fx);
@@ -475,7 +475,7 @@ impl BankBranch {
         self.release_deferred(number, fx);
     }
 
-    fn make_permanent(&mut self, number: u32, force: bool, fx: &mut Fx<'_>) {
+    fn make_permanent(&mut self, number: u32, force: bool, fx: &mut NodeEffects<'_>) {
         if number > self.saved.recovery_line
             && self.saved.checkpoints.iter().any(|entry| entry.number == number)
         {
@@ -487,7 +487,7 @@ impl BankBranch {
     }
 
     /// Sends the responses that the latest permanent checkpoint covers (output commit).
-    fn release_responses(&mut self, fx: &mut Fx<'_>) {
+    fn release_responses(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(permanent) = self.permanent_checkpoint() else { return };
         let is_new =
             |client: &NodeId, number: u32| self.answered.get(client).is_none_or(|&entry| entry < number);
@@ -499,20 +499,20 @@ impl BankBranch {
     }
 
     /// Sends the deferred messages once the tentative checkpoint is decided.
-    fn release_deferred(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn release_deferred(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         if self.tentative.is_some_and(|awaited| awaited <= number) {
             self.tentative = None;
             std::mem::take(&mut self.deferred).into_iter().for_each(|(to, message)| fx.send(to, message));
         }
     }
 
-    fn abort_round(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn abort_round(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         fx.note(Note::Discarded { number });
         fx.node_config().peers().for_each(|peer| fx.send(peer, Message::Discard { number }));
         self.discard_checkpoint(number, fx);
     }
 
-    fn discard_checkpoint(&mut self, number: u32, fx: &mut Fx<'_>) {
+    fn discard_checkpoint(&mut self, number: u32, fx: &mut NodeEffects<'_>) {
         self.saved.newest = self.saved.newest.max(number);
         self.recording = self.recording.take().filter(|recording| recording.checkpoint.number != number);
         if number > self.saved.recovery_line {
@@ -525,7 +525,7 @@ impl BankBranch {
     // Rollback.
 
     /// Recovers the account by replaying the log onto the last checkpoint.
-    fn replay(&mut self, fx: &mut Fx<'_>) {
+    fn replay(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(last) = self.saved.checkpoints.last() {
             self.account = last.account.clone();
         }
@@ -535,7 +535,7 @@ impl BankBranch {
     }
 
     /// Restores the checkpoint at `index` and announces the rollback.
-    fn roll_back(&mut self, index: usize, fx: &mut Fx<'_>) {
+    fn roll_back(&mut self, index: usize, fx: &mut NodeEffects<'_>) {
         let Some(checkpoint) = self.saved.checkpoints.get(index) else { return };
         let number = checkpoint.number;
         self.account = checkpoint.restored();
@@ -565,7 +565,7 @@ impl BankBranch {
         incarnation: u32,
         sent: u32,
         received: u32,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if self.saved.peer_incarnations.get(&from).is_none_or(|&known| known < incarnation) {
             self.saved.peer_incarnations.insert(from, incarnation);
@@ -589,7 +589,7 @@ impl BankBranch {
 
     /// Returns whether a message is from the sender's known incarnation. A newer one must be announced before
     /// it is accepted.
-    fn is_current_incarnation(&self, from: NodeId, incarnation: u32, fx: &mut Fx<'_>) -> bool {
+    fn is_current_incarnation(&self, from: NodeId, incarnation: u32, fx: &mut NodeEffects<'_>) -> bool {
         let known = self.saved.peer_incarnations.get(&from).copied().unwrap_or(0);
         if incarnation < known && fx.params().is_enabled(Rule::DropUndone) {
             fx.note(Note::Ignored { from });
@@ -600,6 +600,6 @@ impl BankBranch {
 }
 
 /// Returns the branch that initiates coordinated checkpoints.
-fn coordinator(fx: &Fx<'_>) -> NodeId {
+fn coordinator(fx: &NodeEffects<'_>) -> NodeId {
     fx.node_config().servers.first().copied().unwrap_or(fx.id())
 }

@@ -6,7 +6,7 @@ use faultscope_core::Input;
 use serde::Serialize;
 
 use super::message::{Message, Order, Reply, Timer};
-use super::{Bank, Fx, Stable};
+use super::{NodeEffects, RecoveryNode, Stable};
 
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -24,7 +24,7 @@ impl Client {
         Self { orders: stable.orders, cash: stable.cash, queue: VecDeque::new() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Bank>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<RecoveryNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } if !fx.node_config().servers.contains(&body.branch()) => {
                 fx.reply(op, Reply::Refused);
@@ -53,7 +53,7 @@ impl Client {
     }
 
     /// Starts the next order under a fresh, persisted number, so that branches can detect duplicates.
-    fn start_next_order(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_order(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.queue.is_empty() {
             self.orders += 1;
             self.persist(fx);
@@ -61,12 +61,12 @@ impl Client {
         }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable { orders: self.orders, cash: self.cash, ..Stable::default() });
     }
 
     /// Sends the current order. The retry timeout allows for the response to wait for the next checkpoint.
-    fn send_order(&self, fx: &mut Fx<'_>) {
+    fn send_order(&self, fx: &mut NodeEffects<'_>) {
         if let Some(&(_, order)) = self.queue.front() {
             fx.send(order.branch(), Message::Order { number: self.orders, order });
             let params = fx.params();

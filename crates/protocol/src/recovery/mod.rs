@@ -119,16 +119,16 @@ pub struct Stable {
 /// The state machine of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Bank {
+pub enum RecoveryNode {
     /// A branch, which holds an account.
     Branch(Box<BankBranch>),
     /// A client at a cash machine. It represents the outside world, which cannot be rolled back.
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Bank>;
+type NodeEffects<'a> = Effects<'a, RecoveryNode>;
 
-impl Protocol for Bank {
+impl Protocol for RecoveryNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Order;
@@ -137,7 +137,7 @@ impl Protocol for Bank {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id().is_client() {
             Self::Client(Client::boot(&stable))
         } else {
@@ -145,7 +145,7 @@ impl Protocol for Bank {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Branch(branch) => branch.handle(input, fx),
             Self::Client(client) => client.handle(input, fx),

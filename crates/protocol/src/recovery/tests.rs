@@ -8,13 +8,13 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// A cluster of three branches and two clients.
-type Cluster = test_cluster::TestCluster<Bank, CompletedOrders>;
+type Cluster = test_cluster::TestCluster<RecoveryNode, CompletedOrders>;
 
 /// An oracle that counts executed orders.
 #[derive(Default)]
 struct CompletedOrders(u32);
 
-impl TestOracle<Bank> for CompletedOrders {
+impl TestOracle<RecoveryNode> for CompletedOrders {
     fn on_reply(&mut self, _: NodeId, _: &Order, reply: &Reply) {
         self.0 += u32::from(matches!(reply, Reply::Done { .. }));
     }
@@ -37,8 +37,8 @@ impl Cluster {
 
     fn branch(&self, number: u16) -> &BankBranch {
         match self.node(n(number)) {
-            Bank::Branch(branch) => branch,
-            Bank::Client(_) => panic!("n{number} is not a branch"),
+            RecoveryNode::Branch(branch) => branch,
+            RecoveryNode::Client(_) => panic!("n{number} is not a branch"),
         }
     }
 
@@ -238,7 +238,7 @@ fn random_run(params: Params, seed: u64) -> Cluster {
             continue;
         }
         let client = c(1 + cluster.rng.below(2) as u16);
-        if !matches!(cluster.node(client), Bank::Client(client) if client.queue.is_empty()) {
+        if !matches!(cluster.node(client), RecoveryNode::Client(client) if client.queue.is_empty()) {
             continue;
         }
         let from = 1 + cluster.rng.below(3) as u16;
@@ -257,8 +257,8 @@ fn random_run(params: Params, seed: u64) -> Cluster {
 fn is_money_conserved(cluster: &Cluster) -> bool {
     let paid_out: u32 = [1, 2, 3].map(|number| cluster.branch(number).account.paid_out).iter().sum();
     let cash = [1, 2].map(|number| match cluster.node(c(number)) {
-        Bank::Client(client) => client.cash,
-        Bank::Branch(_) => 0,
+        RecoveryNode::Client(client) => client.cash,
+        RecoveryNode::Branch(_) => 0,
     });
     let has_arrived = cluster.balances().iter().sum::<u32>() + paid_out == 3 * OPENING_BALANCE;
     has_arrived && cluster.total_money() == 3 * OPENING_BALANCE && cash.iter().sum::<u32>() == paid_out

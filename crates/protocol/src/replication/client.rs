@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::log::Write;
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, Replication, Rule, Stable};
+use super::{NodeEffects, Replication, Rule, Stable};
 
 /// A client operation in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -60,7 +60,7 @@ impl Client {
         Self { serial: stable.serial, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Cancel } => self.cancel(op, fx),
             Input::Command { op, body: Command::Handover } => fx.reply(op, Reply::WrongRole),
@@ -79,7 +79,7 @@ impl Client {
         }
     }
 
-    fn start_next(&mut self, fx: &mut Fx<'_>) {
+    fn start_next(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -106,7 +106,7 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn send_request(&self, fx: &mut Fx<'_>) {
+    fn send_request(&self, fx: &mut NodeEffects<'_>) {
         let Some(Operation { op, write, server }) = self.call else { return };
         fx.send(server, write.map_or(Message::Read { op }, |write| Message::Write { write }));
         fx.set_timer(Timer::Retry, fx.params().client_retry_us);
@@ -114,7 +114,7 @@ impl Client {
 
     /// Retries a read at the same server. Retries a write at the presumed primary, or at the next server if
     /// that was just tried.
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         if call.write.is_some() {
             let next = fx.params().servers().find(|server| *server > call.server);
@@ -126,7 +126,7 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Written { write, is_local } => self.on_written(from, write, is_local, fx),
             Message::Row { op, write } if self.call.is_some_and(|call| call.op == op) => {
@@ -147,7 +147,7 @@ impl Client {
         }
     }
 
-    fn on_written(&mut self, from: NodeId, write: Write, is_local: bool, fx: &mut Fx<'_>) {
+    fn on_written(&mut self, from: NodeId, write: Write, is_local: bool, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call.filter(|call| call.write == Some(write)) else { return };
         self.primary = Some(from);
         if is_local {
@@ -161,14 +161,14 @@ impl Client {
         self.complete(call.op, Reply::Written { write }, fx);
     }
 
-    fn complete(&mut self, op: u64, reply: Reply, fx: &mut Fx<'_>) {
+    fn complete(&mut self, op: u64, reply: Reply, fx: &mut NodeEffects<'_>) {
         self.call = None;
         fx.cancel_timer(Timer::Retry);
         fx.reply(op, reply);
         self.start_next(fx);
     }
 
-    fn cancel(&self, op: u64, fx: &mut Fx<'_>) {
+    fn cancel(&self, op: u64, fx: &mut NodeEffects<'_>) {
         if let Some(Operation { write: Some(write), server, .. }) = self.call {
             fx.send(server, Message::Cancel { write });
         }

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::log::Position;
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, Replication, Rule, Stable};
+use super::{NodeEffects, Replication, Rule, Stable};
 
 /// The manager's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -28,7 +28,7 @@ pub struct Manager {
 }
 
 impl Manager {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let is_new = stable.epoch == 0;
         let primary = if is_new { fx.params().servers().next() } else { stable.primary };
         let mut manager = Self {
@@ -47,7 +47,7 @@ impl Manager {
         manager
     }
 
-    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Pong { epoch } } => self.on_pong(from, epoch, fx),
             Input::Message { from, body: Message::At { epoch, last } } => {
@@ -71,7 +71,7 @@ impl Manager {
     }
 
     /// Pings the primary, or repeats an unanswered promotion or position request.
-    fn ping(&mut self, fx: &mut Fx<'_>) {
+    fn ping(&mut self, fx: &mut NodeEffects<'_>) {
         let epoch = self.epoch;
         match self.primary {
             Some(primary) if self.is_confirmed => fx.send(primary, Message::Ping { epoch }),
@@ -81,14 +81,14 @@ impl Manager {
         fx.set_timer(Timer::Ping, fx.params().ping_us);
     }
 
-    fn on_pong(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn on_pong(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if self.primary == Some(from) && self.epoch == epoch {
             self.is_confirmed = true;
             fx.set_timer(Timer::Detect, fx.params().detect_us);
         }
     }
 
-    fn on_detection_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_detection_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         if let Some(primary) = self.primary {
             fx.note(Note::Suspected { primary });
             self.start_failover(false, fx);
@@ -97,7 +97,7 @@ impl Manager {
     }
 
     /// Starts a failover. The new epoch is persisted before it is announced, so no epoch gets two primaries.
-    fn start_failover(&mut self, is_handover: bool, fx: &mut Fx<'_>) {
+    fn start_failover(&mut self, is_handover: bool, fx: &mut NodeEffects<'_>) {
         self.epoch += u32::from(fx.params().is_enabled(Rule::Fence));
         self.old_primary = self.primary.take();
         (self.is_confirmed, self.is_handover) = (false, is_handover);
@@ -106,11 +106,11 @@ impl Manager {
         self.request_positions(fx);
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable { epoch: self.epoch, primary: self.primary, ..Stable::default() });
     }
 
-    fn request_positions(&self, fx: &mut Fx<'_>) {
+    fn request_positions(&self, fx: &mut NodeEffects<'_>) {
         let has_answered = |server: NodeId| self.positions.iter().any(|(responder, _)| *responder == server);
         for server in fx.params().servers().filter(|&server| !has_answered(server)) {
             fx.send(server, Message::Ask { epoch: self.epoch });
@@ -119,7 +119,7 @@ impl Manager {
 
     /// Records a log position. Once there are enough, promotes the most up-to-date server, breaking ties by
     /// lowest ID.
-    fn on_position(&mut self, from: NodeId, epoch: u32, last: Position, fx: &mut Fx<'_>) {
+    fn on_position(&mut self, from: NodeId, epoch: u32, last: Position, fx: &mut NodeEffects<'_>) {
         let is_duplicate = self.positions.iter().any(|(responder, _)| *responder == from);
         let is_leaving = self.is_handover && self.old_primary == Some(from);
         if self.primary.is_some() || epoch != self.epoch || is_duplicate || is_leaving {
@@ -149,7 +149,7 @@ impl Manager {
         }
     }
 
-    fn announce_primary(&self, except: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn announce_primary(&self, except: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let (epoch, primary) = (self.epoch, self.primary);
         for server in
             fx.params().servers().filter(|&server| Some(server) != primary && Some(server) != except)

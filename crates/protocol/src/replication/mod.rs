@@ -180,7 +180,7 @@ pub enum Replication {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Replication>;
+type NodeEffects<'a> = Effects<'a, Replication>;
 
 impl Protocol for Replication {
     type Message = Message;
@@ -191,7 +191,7 @@ impl Protocol for Replication {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::boot(&stable)),
             MANAGER => Self::Manager(Manager::boot(&stable, fx)),
@@ -199,7 +199,7 @@ impl Protocol for Replication {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Server(server) => server.handle(input, fx),
             Self::Manager(manager) => manager.handle(input, fx),

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::log::{Log, Position, Record, Write};
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
-use super::{ConfirmLevel, Fx, Replication, ReplicationMode, Rule, Stable};
+use super::{ConfirmLevel, NodeEffects, Replication, ReplicationMode, Rule, Stable};
 
 /// The maximum number of records per `Replicate` message.
 const MAX_BATCH_RECORDS: usize = 32;
@@ -83,7 +83,7 @@ pub struct Server {
 }
 
 impl Server {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let is_new = stable.epoch == 0;
         let mut server = Self {
             epoch: stable.epoch.max(1),
@@ -105,7 +105,7 @@ impl Server {
         server
     }
 
-    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Replication>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Apply) => self.apply_next(fx),
@@ -117,7 +117,7 @@ impl Server {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Write { write } => self.on_write(from, write, fx),
             Message::Cancel { write } => self.cancel(write, fx),
@@ -153,7 +153,7 @@ impl Server {
         }
     }
 
-    fn persist(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, is_forced: bool, fx: &mut NodeEffects<'_>) {
         let (epoch, primary, log) = (self.epoch, self.primary, self.log.clone());
         fx.persist(Stable { epoch, primary, log, serial: 0 }, is_forced);
     }
@@ -161,7 +161,7 @@ impl Server {
     // Primary
 
     /// Initialises primary state after a promotion or restart, with every standby's progress unknown.
-    fn become_primary(&mut self, fx: &mut Fx<'_>) {
+    fn become_primary(&mut self, fx: &mut NodeEffects<'_>) {
         let current_epoch = self.log.iter().rev().take_while(|(_, record)| record.epoch == self.epoch);
         let epoch_start_lsn = current_epoch.last().map_or(0, |(lsn, _)| lsn);
         let sent = StandbyProgress { sent: self.log.end(), ..StandbyProgress::default() };
@@ -172,7 +172,7 @@ impl Server {
         self.schedule_resend(fx);
     }
 
-    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut Fx<'_>) {
+    fn on_write(&mut self, client: NodeId, write: Write, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &self.leading else {
             return fx.send(client, Message::Follow { epoch: self.epoch, primary: self.primary });
         };
@@ -204,7 +204,7 @@ impl Server {
 
     /// Appends a record, flushing it before replication so that a restart cannot lose a record that standbys
     /// have.
-    fn append(&mut self, write: Option<Write>, fx: &mut Fx<'_>) {
+    fn append(&mut self, write: Option<Write>, fx: &mut NodeEffects<'_>) {
         self.log.insert(self.log.end() + 1, Record { epoch: self.epoch, write });
         self.apply(u64::MAX);
         self.persist(fx.params().is_enabled(Rule::FlushFirst), fx);
@@ -216,7 +216,7 @@ impl Server {
     }
 
     /// Sends the next batch of unsent records to a standby.
-    fn send_records(&mut self, standby: NodeId, fx: &mut Fx<'_>) {
+    fn send_records(&mut self, standby: NodeId, fx: &mut NodeEffects<'_>) {
         if fx.params().mode == ReplicationMode::Pull {
             return;
         }
@@ -230,7 +230,7 @@ impl Server {
     }
 
     /// Starts the retransmission timer if any standby is behind.
-    fn schedule_resend(&self, fx: &mut Fx<'_>) {
+    fn schedule_resend(&self, fx: &mut NodeEffects<'_>) {
         if fx.params().mode == ReplicationMode::Pull {
             return;
         }
@@ -241,7 +241,7 @@ impl Server {
         }
     }
 
-    fn resend(&mut self, fx: &mut Fx<'_>) {
+    fn resend(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = self.leading.as_mut().filter(|_| fx.params().is_enabled(Rule::Resend)) else {
             return;
         };
@@ -260,7 +260,7 @@ impl Server {
         self.schedule_resend(fx);
     }
 
-    fn on_ack(&mut self, from: NodeId, reported: StandbyProgress, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, from: NodeId, reported: StandbyProgress, fx: &mut NodeEffects<'_>) {
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
         *progress = StandbyProgress {
             is_known: true,
@@ -276,7 +276,7 @@ impl Server {
     }
 
     /// Resumes replication from the last record that the standby's log may share with the primary's.
-    fn on_missing(&mut self, from: NodeId, last: Position, fx: &mut Fx<'_>) {
+    fn on_missing(&mut self, from: NodeId, last: Position, fx: &mut NodeEffects<'_>) {
         let common = self.log.last_possible_match(last);
         let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
         progress.sent = common;
@@ -285,7 +285,7 @@ impl Server {
 
     /// Acknowledges every write that enough standbys have confirmed. A write from an earlier epoch also needs
     /// a confirmed record of this epoch, or a newer log without it could still win a failover.
-    fn ack_confirmed_writes(&mut self, fx: &mut Fx<'_>) {
+    fn ack_confirmed_writes(&mut self, fx: &mut NodeEffects<'_>) {
         let (params, end) = (fx.params(), self.log.end());
         let Some(leading) = &mut self.leading else { return };
         let candidates = usize::from(params.sync_candidates).min(leading.standbys.len());
@@ -316,14 +316,14 @@ impl Server {
     }
 
     /// Falls back to asynchronous replication after the semi-synchronous timeout.
-    fn degrade(&mut self, fx: &mut Fx<'_>) {
+    fn degrade(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         leading.is_degraded = true;
         fx.note(Note::Degraded { waiting: leading.waiting.len() as u64 });
         self.ack_confirmed_writes(fx);
     }
 
-    fn cancel(&mut self, write: Write, fx: &mut Fx<'_>) {
+    fn cancel(&mut self, write: Write, fx: &mut NodeEffects<'_>) {
         let Some(leading) = &mut self.leading else { return };
         let Some(index) = leading.waiting.iter().position(|(_, row)| row.write == write) else { return };
         let (client, _) = leading.waiting.remove(index);
@@ -335,7 +335,7 @@ impl Server {
 
     /// Returns whether `from` is the current primary, first adopting a newer epoch or notifying a stale
     /// sender.
-    fn accept_primary(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) -> bool {
+    fn accept_primary(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) -> bool {
         if epoch < self.epoch {
             fx.send(from, Message::Follow { epoch: self.epoch, primary: self.primary });
         } else if epoch > self.epoch || self.primary.is_none() {
@@ -350,7 +350,7 @@ impl Server {
         epoch: u32,
         prev: Position,
         records: &[Record],
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         if !self.accept_primary(from, epoch, fx) {
             return;
@@ -383,14 +383,14 @@ impl Server {
         self.send_ack(self.written, fx);
     }
 
-    fn send_ack(&self, flushed: u64, fx: &mut Fx<'_>) {
+    fn send_ack(&self, flushed: u64, fx: &mut NodeEffects<'_>) {
         let Some(primary) = self.primary else { return };
         let (epoch, written, applied) = (self.epoch, self.written, self.applied.min(flushed));
         fx.send(primary, Message::Ack { epoch, written, flushed, applied });
     }
 
     /// Truncates the log after `lsn`, undoing any removed records that were applied.
-    fn rewind(&mut self, lsn: u64, fx: &mut Fx<'_>) {
+    fn rewind(&mut self, lsn: u64, fx: &mut NodeEffects<'_>) {
         let records = self.log.end().saturating_sub(lsn);
         let Some(primary) = self.primary.filter(|_| records > 0) else { return };
         self.log.truncate(lsn);
@@ -412,7 +412,7 @@ impl Server {
         self.applied = self.applied.max(last);
     }
 
-    fn apply_next(&mut self, fx: &mut Fx<'_>) {
+    fn apply_next(&mut self, fx: &mut NodeEffects<'_>) {
         self.apply(self.applied + 1);
         if fx.params().confirm == ConfirmLevel::Applied {
             self.send_ack(self.written, fx);
@@ -423,7 +423,7 @@ impl Server {
     }
 
     /// Becomes a standby of `primary`, which is `None` during a failover.
-    fn follow(&mut self, epoch: u32, primary: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn follow(&mut self, epoch: u32, primary: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let was_primary = self.leading.take().is_some();
         (self.epoch, self.primary, self.written) = (epoch, primary, 0);
         if was_primary {
@@ -441,7 +441,7 @@ impl Server {
 
     // Snapshot replication
 
-    fn schedule_pull(&self, fx: &mut Fx<'_>) {
+    fn schedule_pull(&self, fx: &mut NodeEffects<'_>) {
         if fx.params().mode == ReplicationMode::Pull && !self.has_given_up {
             fx.set_timer(Timer::Pull, fx.params().pull_us);
         }
@@ -449,7 +449,7 @@ impl Server {
 
     /// Requests a snapshot. An unanswered request does not show whether the standby, the network or the
     /// primary failed.
-    fn pull(&mut self, fx: &mut Fx<'_>) {
+    fn pull(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(primary) = self.primary.filter(|_| self.leading.is_none()) else { return };
         if self.awaits_copy && !fx.params().is_enabled(Rule::PullAgain) {
             self.has_given_up = true;
@@ -463,7 +463,7 @@ impl Server {
         self.schedule_pull(fx);
     }
 
-    fn install_snapshot(&mut self, records: &[Record], fx: &mut Fx<'_>) {
+    fn install_snapshot(&mut self, records: &[Record], fx: &mut NodeEffects<'_>) {
         self.awaits_copy = false;
         self.log.truncate(0);
         (1..).zip(records).for_each(|(lsn, &record)| self.log.insert(lsn, record));
@@ -478,7 +478,7 @@ impl Server {
     // Failover
 
     /// Reports the log position, first fencing earlier epochs so that the report stays accurate.
-    fn report_position(&mut self, from: NodeId, epoch: u32, fx: &mut Fx<'_>) {
+    fn report_position(&mut self, from: NodeId, epoch: u32, fx: &mut NodeEffects<'_>) {
         if epoch > self.epoch {
             self.follow(epoch, None, fx);
             fx.note(Note::Fenced { epoch });
@@ -489,7 +489,7 @@ impl Server {
     }
 
     /// Becomes primary, applying all received records and appending one that opens the epoch.
-    fn promote(&mut self, from: NodeId, fx: &mut Fx<'_>) {
+    fn promote(&mut self, from: NodeId, fx: &mut NodeEffects<'_>) {
         if self.leading.is_none() {
             self.primary = Some(fx.id());
             fx.cancel_timer(Timer::Apply);
@@ -507,7 +507,7 @@ impl Server {
 }
 
 /// Schedules the application of the next record.
-fn schedule_apply(fx: &mut Fx<'_>) {
+fn schedule_apply(fx: &mut NodeEffects<'_>) {
     let (apply_us, one_in) = (fx.params().apply_us, fx.params().busy_one_in);
     let is_busy = one_in > 0 && fx.choose("busy", one_in) == 0;
     fx.set_timer(Timer::Apply, if is_busy { apply_us * 10 } else { apply_us });

@@ -8,7 +8,7 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
 
 /// Data servers n1 to n3, the manager n4 and one client.
-type Table = test_cluster::TestCluster<Replication, SafetyOracle>;
+type Cluster = test_cluster::TestCluster<Replication, SafetyOracle>;
 
 #[derive(Default)]
 struct SafetyOracle {
@@ -42,8 +42,8 @@ impl TestOracle<Replication> for SafetyOracle {
     }
 }
 
-fn new_cluster(params: Params) -> Table {
-    Table::new(params, &[(3, SERVER), (1, MANAGER)], 1)
+fn new_cluster(params: Params) -> Cluster {
+    Cluster::new(params, &[(3, SERVER), (1, MANAGER)], 1)
 }
 
 const fn without_rule(rule: Rule) -> DisabledRules {
@@ -54,7 +54,7 @@ fn c1_write(serial: u32) -> Write {
     Write { client: c(1), serial }
 }
 
-fn server(cluster: &Table, number: u16) -> &Server {
+fn server(cluster: &Cluster, number: u16) -> &Server {
     match cluster.node(n(number)) {
         Replication::Server(server) => server,
         other => panic!("{other:?}"),
@@ -62,7 +62,7 @@ fn server(cluster: &Table, number: u16) -> &Server {
 }
 
 /// Drops all in-flight messages to and from a server.
-fn drop_messages(cluster: &mut Table, number: u16) {
+fn drop_messages(cluster: &mut Cluster, number: u16) {
     cluster.in_flight.retain(|envelope| ![envelope.from, envelope.to].contains(&n(number)));
 }
 
@@ -197,7 +197,7 @@ fn every_rule_has_a_note() {
 }
 
 /// Runs with reordering, loss, duplication, crashes during writes and arbitrary timer firings.
-fn random_run(params: Params, seed: u64) -> Table {
+fn random_run(params: Params, seed: u64) -> Cluster {
     let mut cluster = new_cluster(params);
     (cluster.rng, cluster.disk_us) = (TestRng(seed), 1_000);
     cluster.network =
@@ -217,7 +217,7 @@ fn random_run(params: Params, seed: u64) -> Table {
     cluster
 }
 
-fn is_violated(cluster: &Table) -> bool {
+fn is_violated(cluster: &Cluster) -> bool {
     !cluster.oracle.lost.is_empty() || cluster.oracle.has_two_writers
 }
 

@@ -11,7 +11,7 @@ use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, V
 use super::view::View;
 use super::{Ring, Rule, Stable, StableClient, coordinator_id};
 
-type Fx<'a> = Effects<'a, Ring>;
+type NodeEffects<'a> = Effects<'a, Ring>;
 
 /// The volatile state of a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -86,7 +86,7 @@ impl Client {
     }
 
     /// Starts a client with the initial view. It learns newer views from servers.
-    pub(super) fn boot(mut stable: StableClient, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(mut stable: StableClient, fx: &mut NodeEffects<'_>) -> Self {
         stable.boots += 1;
         let view = View::initial(fx.node_config());
         let client = Self { view, stable, requests: 0, call: None, queue: VecDeque::new(), missed: None };
@@ -94,7 +94,7 @@ impl Client {
         client
     }
 
-    pub(super) fn handle(&mut self, input: Input<Ring>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Ring>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: body @ (Command::Get { .. } | Command::Put { .. }) } => {
                 self.queue.push_back((op, body));
@@ -107,7 +107,7 @@ impl Client {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Value { request, item } => self.on_value(request, item, fx),
             Message::Missing { request, view } => self.on_missing(from, request, view, fx),
@@ -128,7 +128,7 @@ impl Client {
     }
 
     /// Starts the next queued operation unless one is in progress.
-    fn start_next(&mut self, fx: &mut Fx<'_>) {
+    fn start_next(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -147,7 +147,7 @@ impl Client {
     }
 
     /// Versions a write, persisting the serial so that no later incarnation uses a lower one.
-    fn new_item(&mut self, value: u64, fx: &mut Fx<'_>) -> Item {
+    fn new_item(&mut self, value: u64, fx: &mut NodeEffects<'_>) -> Item {
         self.stable.clock += 1;
         self.persist(fx);
         Item { stamp: Version { serial: self.stable.clock, writer: Some(fx.id()) }, value }
@@ -155,7 +155,7 @@ impl Client {
 
     /// Sends the request to the next replica, starting with the owner and skipping those that reported a
     /// miss.
-    fn send_request(&mut self, fx: &mut Fx<'_>) {
+    fn send_request(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         let mut replicas = self.view.read_set(call.key);
         replicas.retain(|node| !call.missing.contains(node));
@@ -166,7 +166,7 @@ impl Client {
         fx.set_timer(Timer::Request, fx.params().retry_us());
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(call) = &mut self.call else { return };
         call.tries += 1;
         if call.tries >= fx.params().tries.max(1) {
@@ -180,21 +180,21 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn on_value(&mut self, request: u64, item: Item, fx: &mut Fx<'_>) {
+    fn on_value(&mut self, request: u64, item: Item, fx: &mut NodeEffects<'_>) {
         self.stable.clock = self.stable.clock.max(item.stamp.serial);
         if let Some(call) = self.call.as_ref().filter(|call| call.request == request) {
             self.finish(Reply::Value { key: call.key, item }, fx);
         }
     }
 
-    fn on_stored(&mut self, request: u64, fx: &mut Fx<'_>) {
+    fn on_stored(&mut self, request: u64, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call.as_ref().filter(|call| call.request == request) else { return };
         let Some(item) = call.item else { return };
         self.finish(Reply::Stored { key: call.key, stamp: item.stamp }, fx);
     }
 
     /// Handles a miss. The key is absent only if all replicas in one view report it missing.
-    fn on_missing(&mut self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) {
+    fn on_missing(&mut self, from: NodeId, request: u64, view: u64, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.call.as_mut().filter(|call| call.request == request) else { return };
         if view != self.view.version() {
             return;
@@ -210,7 +210,7 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn adopt_view(&mut self, ring: Arc<View>, fx: &mut Fx<'_>) {
+    fn adopt_view(&mut self, ring: Arc<View>, fx: &mut NodeEffects<'_>) {
         if ring.version() <= self.view.version() {
             return;
         }
@@ -222,14 +222,14 @@ impl Client {
     }
 
     /// Sends the current view to a stale server, then repeats the request.
-    fn on_view_request(&self, from: NodeId, fx: &mut Fx<'_>) {
+    fn on_view_request(&self, from: NodeId, fx: &mut NodeEffects<'_>) {
         fx.send(from, Message::RingView { ring: self.view.clone() });
         if let Some(call) = self.call.as_ref().filter(|call| call.target == Some(from)) {
             fx.send(from, request_message(call, self.view.version()));
         }
     }
 
-    fn finish(&mut self, reply: Reply, fx: &mut Fx<'_>) {
+    fn finish(&mut self, reply: Reply, fx: &mut NodeEffects<'_>) {
         if let Some(call) = self.call.take() {
             fx.cancel_timer(Timer::Request);
             fx.reply(call.op, reply);
@@ -237,7 +237,7 @@ impl Client {
         }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         fx.persist_forced(Stable { store: None, client: self.stable });
     }
 }

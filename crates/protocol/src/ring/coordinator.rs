@@ -12,7 +12,7 @@ use super::store::Store;
 use super::view::{ChangeKind, Membership, MembershipChange, Phase, View};
 use super::{Ring, Rule, coordinator_id};
 
-type Fx<'a> = Effects<'a, Ring>;
+type NodeEffects<'a> = Effects<'a, Ring>;
 
 /// The coordinator's state, in addition to its view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -53,7 +53,7 @@ enum Transition {
 
 impl Store {
     /// Queues a join or leave request. Idempotent, since nodes retry.
-    pub(super) fn on_change_request(&mut self, kind: ChangeKind, node: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn on_change_request(&mut self, kind: ChangeKind, node: NodeId, fx: &mut NodeEffects<'_>) {
         let is_in_progress = self.view.change().is_some_and(|change| change.node == node);
         let is_possible = self.is_possible(kind, node);
         let Some(coordinator) = &mut self.coordinator else { return };
@@ -66,7 +66,7 @@ impl Store {
     }
 
     /// Declares a node dead. From the next view on, no node reads from it, waits for it or sends to it.
-    pub(super) fn remove_node(&mut self, op: u64, node: NodeId, fx: &mut Fx<'_>) {
+    pub(super) fn remove_node(&mut self, op: u64, node: NodeId, fx: &mut NodeEffects<'_>) {
         if let Some(reason) = self.removal_rejection(node, fx.id()) {
             return self.reject(op, reason, fx);
         }
@@ -127,7 +127,7 @@ impl Store {
     }
 
     /// Records a member's view acknowledgement and transfer progress.
-    pub(super) fn on_view_ack(&mut self, from: NodeId, view: u64, copied: bool, fx: &mut Fx<'_>) {
+    pub(super) fn on_view_ack(&mut self, from: NodeId, view: u64, copied: bool, fx: &mut NodeEffects<'_>) {
         let Some(coordinator) = &mut self.coordinator else { return };
         if view > self.view.version() {
             return fx.send(from, Message::RingViewRequest); // The coordinator's disk was wiped.
@@ -139,7 +139,7 @@ impl Store {
     }
 
     /// Takes every transition that is currently enabled.
-    pub(super) fn advance(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn advance(&mut self, fx: &mut NodeEffects<'_>) {
         while let Some(transition) = self.next_transition(fx) {
             self.apply_transition(transition, fx);
         }
@@ -147,7 +147,7 @@ impl Store {
     }
 
     /// Collects acknowledgements again after a restart.
-    pub(super) fn resume_coordinator(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn resume_coordinator(&mut self, fx: &mut NodeEffects<'_>) {
         if self.coordinator.is_some() {
             self.resend_view(fx);
             self.advance(fx);
@@ -156,7 +156,7 @@ impl Store {
 
     /// Resends the view to members that have not acknowledged it or finished their transfers, and schedules a
     /// retry.
-    pub(super) fn resend_view(&self, fx: &mut Fx<'_>) {
+    pub(super) fn resend_view(&self, fx: &mut NodeEffects<'_>) {
         let pending = self.pending_members();
         if pending.is_empty() {
             return;
@@ -167,7 +167,7 @@ impl Store {
         fx.set_timer(Timer::RingView, fx.params().retry_us());
     }
 
-    fn next_transition(&self, fx: &Fx<'_>) -> Option<Transition> {
+    fn next_transition(&self, fx: &NodeEffects<'_>) -> Option<Transition> {
         let coordinator = self.coordinator.as_ref()?;
         let waits = coordinator.queue.is_empty() || fx.params().is_enabled(Rule::OneChange);
         if waits && (!self.pending_members().is_empty() || !self.transfers_done()) {
@@ -182,7 +182,7 @@ impl Store {
         }
     }
 
-    fn apply_transition(&mut self, transition: Transition, fx: &mut Fx<'_>) {
+    fn apply_transition(&mut self, transition: Transition, fx: &mut NodeEffects<'_>) {
         let mut next = self.view.membership().clone();
         match transition {
             Transition::Skip => {
@@ -234,7 +234,7 @@ impl Store {
     }
 
     /// Adopts a new view and sends it to the participants of the old and new views.
-    fn install_view(&mut self, membership: Membership, fx: &mut Fx<'_>) {
+    fn install_view(&mut self, membership: Membership, fx: &mut NodeEffects<'_>) {
         let view = View::new(fx.params(), self.view.version() + 1, membership);
         if let Some(coordinator) = &mut self.coordinator {
             coordinator.acks.clear();
@@ -263,7 +263,7 @@ impl Store {
         participants(&self.view).into_iter().filter(waited_for).filter(is_pending).collect()
     }
 
-    fn complete_removals(&mut self, fx: &mut Fx<'_>) {
+    fn complete_removals(&mut self, fx: &mut NodeEffects<'_>) {
         let view = &self.view;
         let Some(coordinator) = &mut self.coordinator else { return };
         let is_done = |&mut (_, node): &mut (u64, NodeId)| !view.involves(node);

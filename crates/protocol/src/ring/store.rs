@@ -11,7 +11,7 @@ use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, V
 use super::view::{ChangeKind, Phase, View};
 use super::{Params, Ring, Rule, Stable, StableClient, StableStore, coordinator_id};
 
-type Fx<'a> = Effects<'a, Ring>;
+type NodeEffects<'a> = Effects<'a, Ring>;
 
 /// Items by key. Clones share storage, so persisting a snapshot is cheap.
 pub type Items = PersistentMap<u32, Item>;
@@ -109,7 +109,7 @@ impl Store {
     }
 
     /// Starts a storage node. On first boot it preloads its keys of the initial view.
-    pub(super) fn boot(stable: Option<StableStore>, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Option<StableStore>, fx: &mut NodeEffects<'_>) -> Self {
         let is_first_boot = stable.is_none();
         let StableStore { view, items, queue } = stable.unwrap_or_else(|| initial_state(fx.node_config()));
         let coordinator = (coordinator_id(fx.node_config()) == fx.id()).then(|| ViewCoordinator::new(queue));
@@ -126,7 +126,7 @@ impl Store {
         store
     }
 
-    pub(super) fn handle(&mut self, input: Input<Ring>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Ring>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Transfer { to }) => self.send_batch(to, fx),
@@ -143,7 +143,7 @@ impl Store {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Get { request, view, key } => self.on_get(from, request, view, key, fx),
             Message::Put { request, view, key, item } => self.on_put(from, request, view, key, item, fx),
@@ -166,7 +166,7 @@ impl Store {
 
     // Reads and writes.
 
-    fn on_get(&mut self, from: NodeId, request: u64, view: u64, key: u32, fx: &mut Fx<'_>) {
+    fn on_get(&mut self, from: NodeId, request: u64, view: u64, key: u32, fx: &mut NodeEffects<'_>) {
         if !self.check_request_view(from, request, view, fx) {
             return;
         }
@@ -183,7 +183,15 @@ impl Store {
     }
 
     /// Stores a write locally, then replicates it. Client retries drive retransmission.
-    fn on_put(&mut self, from: NodeId, request: u64, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
+    fn on_put(
+        &mut self,
+        from: NodeId,
+        request: u64,
+        view: u64,
+        key: u32,
+        item: Item,
+        fx: &mut NodeEffects<'_>,
+    ) {
         if !self.check_request_view(from, request, view, fx) {
             return;
         }
@@ -206,7 +214,7 @@ impl Store {
         self.finish_write(from, fx);
     }
 
-    fn on_replicate(&mut self, from: NodeId, view: u64, key: u32, item: Item, fx: &mut Fx<'_>) {
+    fn on_replicate(&mut self, from: NodeId, view: u64, key: u32, item: Item, fx: &mut NodeEffects<'_>) {
         if !self.check_view(from, view, fx) {
             return;
         }
@@ -216,7 +224,14 @@ impl Store {
         fx.send(from, Message::ReplicateAck { view, key, stamp: item.stamp });
     }
 
-    fn on_replicate_ack(&mut self, from: NodeId, view: u64, key: u32, stamp: Version, fx: &mut Fx<'_>) {
+    fn on_replicate_ack(
+        &mut self,
+        from: NodeId,
+        view: u64,
+        key: u32,
+        stamp: Version,
+        fx: &mut NodeEffects<'_>,
+    ) {
         if view != self.view.version() {
             return;
         }
@@ -228,7 +243,7 @@ impl Store {
         }
     }
 
-    fn finish_write(&mut self, client: NodeId, fx: &mut Fx<'_>) {
+    fn finish_write(&mut self, client: NodeId, fx: &mut NodeEffects<'_>) {
         if let Some(write) = self.writes.get(&client).filter(|write| write.waiting.is_empty()) {
             fx.send(client, Message::Stored { request: write.request });
             self.writes.remove(&client);
@@ -236,7 +251,7 @@ impl Store {
     }
 
     /// Restarts all pending writes against the new view's replicas.
-    fn restart_writes(&mut self, fx: &mut Fx<'_>) {
+    fn restart_writes(&mut self, fx: &mut NodeEffects<'_>) {
         for (client, mut write) in std::mem::take(&mut self.writes) {
             write.waiting = self.view.write_set(write.key).into_iter().collect();
             if !write.waiting.remove(&fx.id()) {
@@ -268,7 +283,7 @@ impl Store {
     // Key migration.
 
     /// Plans this node's transfers for the current view and sends the first batches.
-    fn start_transfers(&mut self, fx: &mut Fx<'_>) {
+    fn start_transfers(&mut self, fx: &mut NodeEffects<'_>) {
         let mut plan: VecMap<NodeId, Vec<u32>> = VecMap::new();
         if self.view.is_copying() {
             for &key in self.items.keys() {
@@ -290,7 +305,7 @@ impl Store {
         }
     }
 
-    fn send_batch(&self, to: NodeId, fx: &mut Fx<'_>) {
+    fn send_batch(&self, to: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(outgoing) = self.outgoing.get(&to) else { return };
         let with_item = |&key: &u32| Some((key, *self.items.get(&key)?));
         let items = outgoing.batch(fx.params()).iter().filter_map(with_item).collect();
@@ -298,7 +313,7 @@ impl Store {
         fx.set_timer(Timer::Transfer { to }, fx.params().retry_us());
     }
 
-    fn on_transfer(&mut self, from: NodeId, view: u64, items: Vec<(u32, Item)>, fx: &mut Fx<'_>) {
+    fn on_transfer(&mut self, from: NodeId, view: u64, items: Vec<(u32, Item)>, fx: &mut NodeEffects<'_>) {
         // Require the same view: a stale node could drop the keys on adopting an intermediate one.
         if !self.check_view(from, view, fx) {
             return;
@@ -312,7 +327,7 @@ impl Store {
         fx.send(from, Message::TransferAck { view, keys });
     }
 
-    fn on_transfer_ack(&mut self, from: NodeId, view: u64, keys: &[u32], fx: &mut Fx<'_>) {
+    fn on_transfer_ack(&mut self, from: NodeId, view: u64, keys: &[u32], fx: &mut NodeEffects<'_>) {
         let Some(outgoing) = self.outgoing.get_mut(&from) else { return };
         if view != self.view.version() || outgoing.batch(fx.params()) != keys {
             return;
@@ -343,7 +358,7 @@ impl Store {
     // Views.
 
     /// Returns whether `from` is in the same view. If not, starts updating whichever side is stale.
-    fn check_view(&self, from: NodeId, view: u64, fx: &mut Fx<'_>) -> bool {
+    fn check_view(&self, from: NodeId, view: u64, fx: &mut NodeEffects<'_>) -> bool {
         if view < self.view.version() {
             fx.send(from, Message::RingView { ring: self.view.clone() });
         } else if view > self.view.version() {
@@ -352,7 +367,7 @@ impl Store {
         view == self.view.version()
     }
 
-    fn check_request_view(&self, from: NodeId, request: u64, view: u64, fx: &mut Fx<'_>) -> bool {
+    fn check_request_view(&self, from: NodeId, request: u64, view: u64, fx: &mut NodeEffects<'_>) -> bool {
         if view < self.view.version() {
             fx.send(from, Message::WrongOwner { request, ring: self.view.clone() });
             return false;
@@ -361,7 +376,7 @@ impl Store {
     }
 
     /// Sends the view, then resends the messages that `from` ignored without it.
-    fn on_view_request(&self, from: NodeId, fx: &mut Fx<'_>) {
+    fn on_view_request(&self, from: NodeId, fx: &mut NodeEffects<'_>) {
         fx.send(from, Message::RingView { ring: self.view.clone() });
         if self.outgoing.contains_key(&from) {
             self.send_batch(from, fx);
@@ -372,7 +387,7 @@ impl Store {
         }
     }
 
-    fn on_view(&mut self, from: NodeId, ring: Arc<View>, fx: &mut Fx<'_>) {
+    fn on_view(&mut self, from: NodeId, ring: Arc<View>, fx: &mut NodeEffects<'_>) {
         if ring.version() > self.view.version() {
             self.adopt_view(ring, fx);
             self.advance(fx);
@@ -382,7 +397,7 @@ impl Store {
     }
 
     /// Installs `view`, restarting writes and transfers under it.
-    pub(super) fn adopt_view(&mut self, view: Arc<View>, fx: &mut Fx<'_>) {
+    pub(super) fn adopt_view(&mut self, view: Arc<View>, fx: &mut NodeEffects<'_>) {
         let previous = std::mem::take(&mut self.outgoing);
         for to in previous.into_keys() {
             fx.cancel_timer(Timer::Transfer { to });
@@ -408,7 +423,7 @@ impl Store {
     }
 
     /// Reports this node's view and transfer progress to the coordinator.
-    fn report_progress(&mut self, fx: &mut Fx<'_>) {
+    fn report_progress(&mut self, fx: &mut NodeEffects<'_>) {
         if self.coordinator.is_some() {
             return self.advance(fx);
         }
@@ -422,11 +437,11 @@ impl Store {
     }
 
     /// Persists all state synchronously, holding back later effects until it is durable.
-    pub(super) fn persist(&self, fx: &mut Fx<'_>) {
+    pub(super) fn persist(&self, fx: &mut NodeEffects<'_>) {
         self.write_state(true, fx);
     }
 
-    fn write_state(&self, is_forced: bool, fx: &mut Fx<'_>) {
+    fn write_state(&self, is_forced: bool, fx: &mut NodeEffects<'_>) {
         let queue =
             self.coordinator.as_ref().map_or_else(Vec::new, |coordinator| coordinator.queue().to_vec());
         let store = StableStore { view: self.view.clone(), items: self.items.clone(), queue };
@@ -435,12 +450,12 @@ impl Store {
 
     // Joining and leaving.
 
-    fn join(&mut self, op: u64, fx: &mut Fx<'_>) {
+    fn join(&mut self, op: u64, fx: &mut NodeEffects<'_>) {
         let rejection = self.join_rejection(fx.id());
         self.request_change(op, ChangeKind::Join, rejection, fx);
     }
 
-    fn leave(&mut self, op: u64, fx: &mut Fx<'_>) {
+    fn leave(&mut self, op: u64, fx: &mut NodeEffects<'_>) {
         let rejection = self.leave_rejection(fx.id());
         self.request_change(op, ChangeKind::Leave, rejection, fx);
     }
@@ -472,7 +487,7 @@ impl Store {
     }
 
     /// Starts the timer for this node's scheduled change. A crash before it fires cancels the change.
-    fn schedule_change(&self, fx: &mut Fx<'_>) {
+    fn schedule_change(&self, fx: &mut NodeEffects<'_>) {
         let node_config = fx.node_config();
         if let Some((_, after_us)) = node_config.params.scheduled_change(node_config.id, &node_config.servers)
         {
@@ -480,7 +495,7 @@ impl Store {
         }
     }
 
-    fn start_scheduled_change(&mut self, fx: &mut Fx<'_>) {
+    fn start_scheduled_change(&mut self, fx: &mut NodeEffects<'_>) {
         let node_config = fx.node_config();
         let Some((kind, _)) = node_config.params.scheduled_change(node_config.id, &node_config.servers)
         else {
@@ -501,7 +516,7 @@ impl Store {
         op: u64,
         kind: ChangeKind,
         rejection: Option<RejectReason>,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         match rejection {
             Some(reason) => self.reject(op, reason, fx),
@@ -514,7 +529,7 @@ impl Store {
     }
 
     /// Sends this node's pending request to the coordinator and schedules a retry.
-    fn send_change_request(&self, fx: &mut Fx<'_>) {
+    fn send_change_request(&self, fx: &mut NodeEffects<'_>) {
         let body = match self.pending_change.map(|pending| pending.kind) {
             Some(ChangeKind::Join) => Message::JoinRequest,
             Some(ChangeKind::Leave | ChangeKind::Remove) => Message::LeaveRequest,
@@ -527,7 +542,7 @@ impl Store {
 
     /// Polls while this node is joining or leaving, since the coordinator does not resend views to
     /// non-members.
-    fn update_membership_timer(&self, fx: &mut Fx<'_>) {
+    fn update_membership_timer(&self, fx: &mut NodeEffects<'_>) {
         if self.pending_change.is_some() || self.is_own_change(fx.id()) {
             fx.set_timer(Timer::Membership, self.membership_retry_us(fx));
         } else {
@@ -540,11 +555,11 @@ impl Store {
     }
 
     /// Returns a long interval, since polling only backs up the coordinator's own retransmissions.
-    fn membership_retry_us(&self, fx: &Fx<'_>) -> u64 {
+    fn membership_retry_us(&self, fx: &NodeEffects<'_>) -> u64 {
         fx.params().retry_us().saturating_mul(4)
     }
 
-    fn resolve_pending_change(&mut self, fx: &mut Fx<'_>) {
+    fn resolve_pending_change(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(PendingChange { op, kind }) = self.pending_change else { return };
         let is_member = self.view.members().contains(&fx.id());
         let is_done = is_member == (kind == ChangeKind::Join);
@@ -566,7 +581,7 @@ impl Store {
         }
     }
 
-    pub(super) fn reject(&mut self, op: u64, reason: RejectReason, fx: &mut Fx<'_>) {
+    pub(super) fn reject(&mut self, op: u64, reason: RejectReason, fx: &mut NodeEffects<'_>) {
         self.refused = Some(reason);
         fx.reply(op, Reply::Refused { why: reason });
     }

@@ -5,7 +5,7 @@ use faultscope_core::Input;
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
-use super::{Fx, ORDER_SERVICE, Order, Saga};
+use super::{NodeEffects, ORDER_SERVICE, Order, Saga};
 
 /// A client's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -23,11 +23,11 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn resume(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn resume(&mut self, fx: &mut NodeEffects<'_>) {
         self.send_begin(fx);
     }
 
-    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Ended { order, is_done }, .. } if self.open == Some(order) => {
                 self.on_outcome(order, is_done, fx);
@@ -42,7 +42,7 @@ impl Client {
         }
     }
 
-    fn start_next_order(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_order(&mut self, fx: &mut NodeEffects<'_>) {
         while self.open.is_none() && !self.waiting.is_empty() {
             let (op, is_return) = self.waiting.remove(0);
             if is_return && self.trips == 0 {
@@ -57,14 +57,14 @@ impl Client {
         }
     }
 
-    fn send_begin(&self, fx: &mut Fx<'_>) {
+    fn send_begin(&self, fx: &mut NodeEffects<'_>) {
         if let Some(order) = self.open {
             fx.send(ORDER_SERVICE, Message::Begin { order });
             fx.set_timer(Timer::Retry(order), fx.params().retry_us);
         }
     }
 
-    fn on_outcome(&mut self, order: Order, is_done: bool, fx: &mut Fx<'_>) {
+    fn on_outcome(&mut self, order: Order, is_done: bool, fx: &mut NodeEffects<'_>) {
         self.open = None;
         if is_done {
             self.trips = if order.is_return { self.trips.saturating_sub(1) } else { self.trips + 1 };

@@ -198,7 +198,7 @@ pub enum Saga {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, Saga>;
+type NodeEffects<'a> = Effects<'a, Saga>;
 
 impl Protocol for Saga {
     type Message = Message;
@@ -209,7 +209,7 @@ impl Protocol for Saga {
     type Params = Params;
     type Stable = Option<Self>;
 
-    fn boot(stable: Option<Self>, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Option<Self>, fx: &mut NodeEffects<'_>) -> Self {
         let mut node = stable.unwrap_or_else(|| match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
             ORDERS => Self::Orders(OrderService::default()),
@@ -223,7 +223,7 @@ impl Protocol for Saga {
         node
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Orders(orders) => orders.handle(input, fx),
             Self::Service(service) => service.handle(input, fx),

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::message::{Message, Reply, StepAction, StepResult, Timer};
 use super::note::Note;
-use super::{CoordinationStyle, Fx, Order, Rule, Saga};
+use super::{CoordinationStyle, NodeEffects, Order, Rule, Saga};
 
 /// The progress of one order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +34,7 @@ pub struct OrderService {
 impl OrderService {
     /// Resumes logged orders after a crash. Steps completed since the last write are requested again and
     /// deduplicated.
-    pub(super) fn resume(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn resume(&mut self, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::Resume) {
             return;
         }
@@ -49,7 +49,7 @@ impl OrderService {
         }
     }
 
-    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry(order)) => self.retry(order, fx),
@@ -59,7 +59,7 @@ impl OrderService {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Begin { order } => self.on_begin(order, fx),
             Message::Done { order, act: action } => {
@@ -82,7 +82,7 @@ impl OrderService {
         }
     }
 
-    fn on_begin(&mut self, order: Order, fx: &mut Fx<'_>) {
+    fn on_begin(&mut self, order: Order, fx: &mut NodeEffects<'_>) {
         match self.last_outcomes.get(&order.client) {
             Some(&(number, is_done)) if number == order.number => {
                 return fx.send(order.client, Message::Ended { order, is_done });
@@ -106,12 +106,12 @@ impl OrderService {
         self.start_action(order, fx);
     }
 
-    fn persist(&self, force: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, force: bool, fx: &mut NodeEffects<'_>) {
         fx.persist(Some(Saga::Orders(self.clone())), force);
     }
 
     /// Requests the current action, and restarts the step timeout if it has one.
-    fn start_action(&self, order: Order, fx: &mut Fx<'_>) {
+    fn start_action(&self, order: Order, fx: &mut NodeEffects<'_>) {
         self.send_requests(order, fx);
         match (fx.params().step_timeout_us, self.open.get(&order)) {
             (Some(timeout_us), Some(Progress { action: StepAction::Execute, .. })) => {
@@ -122,7 +122,7 @@ impl OrderService {
     }
 
     /// Sends the current action to the next service, or to all pending services if it is parallel.
-    fn send_requests(&self, order: Order, fx: &mut Fx<'_>) {
+    fn send_requests(&self, order: Order, fx: &mut NodeEffects<'_>) {
         let Some(Progress { action, pending }) = self.open.get(&order) else { return };
         let steps = fx.params().steps(order);
         for &to in pending.iter().take(if action.is_parallel() { pending.len() } else { 1 }) {
@@ -137,7 +137,7 @@ impl OrderService {
         }
     }
 
-    fn retry(&self, order: Order, fx: &mut Fx<'_>) {
+    fn retry(&self, order: Order, fx: &mut NodeEffects<'_>) {
         let is_rollback = self.open.get(&order).is_some_and(|progress| progress.action.is_rollback());
         if !is_rollback || fx.params().is_enabled(Rule::RetryCompensation) {
             self.send_requests(order, fx);
@@ -150,7 +150,7 @@ impl OrderService {
         action: StepAction,
         from: NodeId,
         result: StepResult,
-        fx: &mut Fx<'_>,
+        fx: &mut NodeEffects<'_>,
     ) {
         let Some(progress) = self.open.get_mut(&order).filter(|progress| progress.action == action) else {
             return;
@@ -194,7 +194,7 @@ impl OrderService {
     }
 
     /// Starts a rollback that includes the pending step, because that step may still take effect.
-    fn on_step_timeout(&mut self, order: Order, fx: &mut Fx<'_>) {
+    fn on_step_timeout(&mut self, order: Order, fx: &mut NodeEffects<'_>) {
         let Some(Progress { action: StepAction::Execute, pending }) = self.open.get_mut(&order) else {
             return;
         };
@@ -204,7 +204,7 @@ impl OrderService {
     }
 
     /// Starts a rollback: compensations in reverse order, or cancellations in parallel.
-    fn begin_rollback(&mut self, order: Order, by: Option<NodeId>, fx: &mut Fx<'_>) {
+    fn begin_rollback(&mut self, order: Order, by: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         let action = match self.open.get(&order) {
             Some(Progress { action: StepAction::Execute, .. }) => StepAction::Compensate,
             Some(Progress { action: StepAction::Try, .. }) => StepAction::Cancel,
@@ -214,7 +214,7 @@ impl OrderService {
         self.decide(order, action, Note::TurnedBack { order, by }, fx);
     }
 
-    fn decide(&mut self, order: Order, action: StepAction, note: Note, fx: &mut Fx<'_>) {
+    fn decide(&mut self, order: Order, action: StepAction, note: Note, fx: &mut NodeEffects<'_>) {
         let Some(progress) = self.open.get_mut(&order) else { return };
         let mut pending = fx.params().steps(order);
         if action == StepAction::Compensate {
@@ -231,7 +231,7 @@ impl OrderService {
         self.start_action(order, fx);
     }
 
-    fn finish(&mut self, order: Order, is_done: bool, fx: &mut Fx<'_>) {
+    fn finish(&mut self, order: Order, is_done: bool, fx: &mut NodeEffects<'_>) {
         self.open.remove(&order);
         fx.cancel_timer(Timer::Retry(order));
         cancel_step_timeout(order, fx);
@@ -244,14 +244,14 @@ impl OrderService {
         fx.note(Note::Ended { order, is_done });
     }
 
-    fn send_outcome(&mut self, order: Order, is_done: bool, fx: &mut Fx<'_>) {
+    fn send_outcome(&mut self, order: Order, is_done: bool, fx: &mut NodeEffects<'_>) {
         self.last_outcomes.insert(order.client, (order.number, is_done));
         self.persist(true, fx);
         fx.send(order.client, Message::Ended { order, is_done });
     }
 }
 
-fn cancel_step_timeout(order: Order, fx: &mut Fx<'_>) {
+fn cancel_step_timeout(order: Order, fx: &mut NodeEffects<'_>) {
     if fx.params().step_timeout_us.is_some() {
         fx.cancel_timer(Timer::StepTimeout(order));
     }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, StepAction, StepResult, Timer};
 use super::note::Note;
-use super::{CoordinationStyle, Fx, ORDER_SERVICE, Order, PAYMENT, Rule, Saga};
+use super::{CoordinationStyle, NodeEffects, ORDER_SERVICE, Order, PAYMENT, Rule, Saga};
 
 /// Number of recent account entries kept for display.
 const ENTRIES_MAX: usize = 8;
@@ -64,7 +64,7 @@ pub struct Service {
 }
 
 impl Service {
-    pub(super) fn new(role: u8, fx: &Fx<'_>) -> Self {
+    pub(super) fn new(role: u8, fx: &NodeEffects<'_>) -> Self {
         let params = fx.params();
         let is_seller = role != PAYMENT;
         let is_hotel = fx.id() == NodeId::server(4);
@@ -92,11 +92,11 @@ impl Service {
         self.records.get(&order).map(|&is_applied| if is_applied { State::Done } else { State::Undone })
     }
 
-    pub(super) fn resume(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn resume(&mut self, fx: &mut NodeEffects<'_>) {
         self.outbox.keys().for_each(|&order| self.publish(order, fx));
     }
 
-    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<Saga>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Retry(order)) => self.publish(order, fx),
@@ -105,7 +105,7 @@ impl Service {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         let order = body.order();
         match body {
             Message::Execute { .. } => self.on_request(from, order, StepAction::Execute, fx),
@@ -124,7 +124,7 @@ impl Service {
         }
     }
 
-    fn on_command(&mut self, op: u64, command: Command, fx: &mut Fx<'_>) {
+    fn on_command(&mut self, op: u64, command: Command, fx: &mut NodeEffects<'_>) {
         match command {
             Command::Read => return fx.reply(op, Reply::Balance(self.balance)),
             Command::Places { count } if self.is_seller => self.stock = count as i32,
@@ -137,7 +137,7 @@ impl Service {
 
     // Orchestration and TCC.
 
-    fn on_request(&mut self, from: NodeId, order: Order, action: StepAction, fx: &mut Fx<'_>) {
+    fn on_request(&mut self, from: NodeId, order: Order, action: StepAction, fx: &mut NodeEffects<'_>) {
         let (result, note) = self.apply(order, action, fx);
         self.persist_and_note(note, fx);
         match result {
@@ -149,7 +149,7 @@ impl Service {
     }
 
     /// Persists any change, including the outbox, then emits `note`.
-    fn persist_and_note(&self, note: Note, fx: &mut Fx<'_>) {
+    fn persist_and_note(&self, note: Note, fx: &mut NodeEffects<'_>) {
         if !matches!(note, Note::Repeated { .. } | Note::LateTry { .. } | Note::LateStep { .. }) {
             fx.persist_forced(Some(Saga::Service(self.clone())));
         }
@@ -159,7 +159,7 @@ impl Service {
     // Choreography.
 
     /// Executes this service's step and notifies the next service, or the previous one on rejection.
-    fn on_step_done(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
+    fn on_step_done(&mut self, from: NodeId, order: Order, fx: &mut NodeEffects<'_>) {
         let amount = fx.params().amount(order, fx.id());
         let cannot_reject = fx.params().style == CoordinationStyle::Outbox && from != ORDER_SERVICE;
         if cannot_reject && self.state(order).is_none() && !self.can_fulfill(amount) {
@@ -177,7 +177,7 @@ impl Service {
     }
 
     /// Compensates this service's step and notifies the previous service.
-    fn on_step_undone(&mut self, from: NodeId, order: Order, fx: &mut Fx<'_>) {
+    fn on_step_undone(&mut self, from: NodeId, order: Order, fx: &mut NodeEffects<'_>) {
         let (result, note) = self.apply(order, StepAction::Compensate, fx);
         if result != Some(StepResult::Done) {
             // Withhold the acknowledgement so that the event is retried.
@@ -190,7 +190,7 @@ impl Service {
 
     /// Persists a change and its event atomically, then sends the event. With the outbox disabled, the event
     /// is sent only once.
-    fn enqueue(&mut self, order: Order, event: OutboxEvent, note: Note, fx: &mut Fx<'_>) {
+    fn enqueue(&mut self, order: Order, event: OutboxEvent, note: Note, fx: &mut NodeEffects<'_>) {
         if matches!(note, Note::Repeated { .. }) {
             self.persist_and_note(note, fx);
         } else if fx.params().is_enabled(Rule::Outbox) {
@@ -203,7 +203,7 @@ impl Service {
         }
     }
 
-    fn publish(&self, order: Order, fx: &mut Fx<'_>) {
+    fn publish(&self, order: Order, fx: &mut NodeEffects<'_>) {
         if let Some(event) = self.outbox.get(&order) {
             fx.send(event.to, event.to_message(order));
             fx.set_timer(Timer::Retry(order), fx.params().retry_us);
@@ -213,7 +213,12 @@ impl Service {
     // Accounting.
 
     /// Applies an action unless the records show it is a duplicate.
-    fn apply(&mut self, order: Order, action: StepAction, fx: &Fx<'_>) -> (Option<StepResult>, Note) {
+    fn apply(
+        &mut self,
+        order: Order,
+        action: StepAction,
+        fx: &NodeEffects<'_>,
+    ) -> (Option<StepResult>, Note) {
         let params = fx.params();
         let amount = params.amount(order, fx.id());
         let state =

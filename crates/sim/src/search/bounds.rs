@@ -84,7 +84,7 @@ pub enum StopCondition {
 
 /// The reason a search did not visit every state within its budgets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Limit {
+pub enum IncompleteReason {
     /// The stop condition was met.
     Found,
     /// A path reached the depth limit.

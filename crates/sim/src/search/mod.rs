@@ -38,10 +38,10 @@ mod visited;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use bounds::{Bounds, DiskModel, Limit, StopCondition};
+pub use bounds::{Bounds, DiskModel, IncompleteReason, StopCondition};
 pub use counterexample::Counterexample;
 use state::{State, TransitionDetails};
-pub use symmetry::{Asymmetry, Symmetry};
+pub use symmetry::{Symmetry, SymmetryOffReason};
 pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
 use visited::VisitedSet;
 
@@ -100,7 +100,7 @@ pub struct Search {
     expanded: u64,
     depth: u32,
     frontier_bytes: u64,
-    limits: Vec<Limit>,
+    limits: Vec<IncompleteReason>,
     symmetry: Symmetry,
     is_stopped: bool,
     reads_clock: bool,
@@ -245,7 +245,7 @@ impl Search {
     /// Cancels the search, keeping its results.
     pub fn stop(&mut self) {
         if !self.is_done() {
-            self.halt(Limit::Stopped);
+            self.halt(IncompleteReason::Stopped);
         }
     }
 
@@ -273,7 +273,7 @@ impl Search {
     }
 
     /// Returns the limits hit so far that prevent the search from being exhaustive.
-    pub fn limits(&self) -> &[Limit] {
+    pub fn limits(&self) -> &[IncompleteReason] {
         &self.limits
     }
 
@@ -310,13 +310,13 @@ impl Search {
         self.frontier_bytes + self.visited.bytes() + (self.edges.capacity() * size_of::<SearchEdge>()) as u64
     }
 
-    fn record_limit(&mut self, limit: Limit) {
+    fn record_limit(&mut self, limit: IncompleteReason) {
         if !self.limits.contains(&limit) {
             self.limits.push(limit);
         }
     }
 
-    fn halt(&mut self, limit: Limit) {
+    fn halt(&mut self, limit: IncompleteReason) {
         self.record_limit(limit);
         self.is_stopped = true;
         // Free the frontier, since the caller may keep the search for its results.
@@ -352,7 +352,7 @@ impl Search {
         let edge = SearchEdge { parent: from.index, ordinal };
         if scratch.reads_clock && !self.reads_clock {
             self.reads_clock = true;
-            self.record_limit(Limit::Clock);
+            self.record_limit(IncompleteReason::Clock);
         }
         self.record_discoveries(&from.state, &next, edge, depth);
         if self.is_stopped || scratch.is_no_op {
@@ -360,7 +360,7 @@ impl Search {
         }
         self.generated += 1;
         if self.bounds.messages.is_some_and(|max| next.message_count() > max as usize) {
-            return self.record_limit(Limit::Messages);
+            return self.record_limit(IncompleteReason::Messages);
         }
         next.update_permuted_hashes(&from.state);
         if !self.visited.insert(next.hash(&self.bounds)) {
@@ -370,7 +370,7 @@ impl Search {
         let index = self.edges.len() as u32;
         self.edges.push(edge);
         if self.bounds.depth.is_some_and(|max| depth >= max) {
-            self.record_limit(Limit::Depth);
+            self.record_limit(IncompleteReason::Depth);
         } else {
             self.enqueue(index, depth, next);
         }
@@ -379,9 +379,9 @@ impl Search {
 
     fn check_limits(&mut self) {
         if self.edges.len() as u64 >= self.bounds.states.min(u64::from(u32::MAX)) {
-            self.halt(Limit::States);
+            self.halt(IncompleteReason::States);
         } else if self.estimated_bytes() > self.bounds.bytes {
-            self.halt(Limit::Memory);
+            self.halt(IncompleteReason::Memory);
         }
     }
 
@@ -406,7 +406,7 @@ impl Search {
         if self.should_stop() {
             self.depth = self.depth.max(depth);
             self.generated += 1;
-            self.halt(Limit::Found);
+            self.halt(IncompleteReason::Found);
         }
     }
 

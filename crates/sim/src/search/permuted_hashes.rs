@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::symmetry::{HashRow, HashTree, Permutations};
+use super::symmetry::{HashPerPermutation, PermutableHash, Permutations};
 use crate::hash::StableHasher;
 use crate::monitor::Property;
 use crate::node::{HeldOutput, Node};
@@ -13,12 +13,12 @@ use crate::world::World;
 #[derive(Clone)]
 pub(super) struct PermutedHashes {
     permutations: Arc<Permutations>,
-    nodes: Vec<HashRow>,
+    nodes: Vec<HashPerPermutation>,
     /// Message ids and hashes, indexed by slot.
-    messages: Vec<(u64, HashRow)>,
+    messages: Vec<(u64, HashPerPermutation)>,
     /// Operation ids and hashes, sorted by id.
-    commands: Vec<(u64, HashRow)>,
-    properties: Vec<HashRow>,
+    commands: Vec<(u64, HashPerPermutation)>,
+    properties: Vec<HashPerPermutation>,
 }
 
 impl PermutedHashes {
@@ -37,7 +37,7 @@ impl PermutedHashes {
     pub(super) fn unshared_bytes(&self) -> usize {
         let rows = self.nodes.len() + self.messages.len() + self.commands.len() + self.properties.len();
         // A state typically has about two rows of its own.
-        rows * size_of::<(u64, HashRow)>() + 2 * self.permutations.count() * size_of::<u64>()
+        rows * size_of::<(u64, HashPerPermutation)>() + 2 * self.permutations.count() * size_of::<u64>()
     }
 
     /// Recomputes a node's hashes.
@@ -50,8 +50,8 @@ impl PermutedHashes {
     pub(super) fn set_property(&mut self, index: usize, property: &Property) {
         // Serialisability depends only on the monitor's type and was checked before the search started.
         let state = property.symmetry_json().unwrap_or_default();
-        let tree = HashTree::list(vec![
-            HashTree::number(u64::from(property.status_bits())),
+        let tree = PermutableHash::list(vec![
+            PermutableHash::number(u64::from(property.status_bits())),
             self.permutations.tree(&state),
         ]);
         let row = self.permutations.hash_row(&tree);
@@ -65,8 +65,8 @@ impl PermutedHashes {
             let cached = previous.iter().find(|(cached, _)| *cached == op).map(|(_, row)| row.clone());
             let make = || {
                 let body = permutations.tree(&pending.body.symmetry_json());
-                permutations.hash_row(&HashTree::list(vec![
-                    HashTree::number(op),
+                permutations.hash_row(&PermutableHash::list(vec![
+                    PermutableHash::number(op),
                     permutations.node_leaf(pending.node),
                     body,
                 ]))
@@ -81,11 +81,11 @@ impl PermutedHashes {
             }
             let tree = message.map(|message| {
                 let endpoints = [message.from, message.to].map(|id| permutations.node_leaf(id));
-                HashTree::list(
+                PermutableHash::list(
                     endpoints.into_iter().chain([permutations.tree(&message.body.symmetry_json())]).collect(),
                 )
             });
-            let row = tree.map_or_else(|| HashRow::from([]), |tree| permutations.hash_row(&tree));
+            let row = tree.map_or_else(|| HashPerPermutation::from([]), |tree| permutations.hash_row(&tree));
             set_or_push(&mut self.messages, index, (id, row));
         }
     }
@@ -123,62 +123,64 @@ fn set_or_push<T>(items: &mut Vec<T>, index: usize, value: T) {
 }
 
 /// Builds a tree of the node's id and everything that `Node::hash_canonical` covers.
-fn node_tree(node: &Node, world: &World, permutations: &Permutations) -> HashTree {
+fn node_tree(node: &Node, world: &World, permutations: &Permutations) -> PermutableHash {
     let (state, timers) = node.machine.symmetry_json();
     let timers = timers.iter().map(|timer| permutations.tree(timer)).collect();
     let overdue =
         node.overdue_timers(world.overdue_by_us()).map(|timer| permutations.tree(&node.timer_value(timer)));
     let writes = node.writes.iter().map(|write| {
-        HashTree::list(vec![
-            HashTree::number(u64::from(write.force)),
+        PermutableHash::list(vec![
+            PermutableHash::number(u64::from(write.force)),
             permutations.tree(&write.stable.symmetry_json()),
         ])
     });
     let durable = node.durable.as_ref().map(|durable| permutations.tree(&durable.symmetry_json()));
-    HashTree::list(vec![
+    PermutableHash::list(vec![
         permutations.node_leaf(node.id),
-        HashTree::number(node.status as u64),
+        PermutableHash::number(node.status as u64),
         permutations.tree(&state),
-        HashTree::bag(timers),
-        HashTree::bag(overdue.collect()),
-        HashTree::list(durable.into_iter().collect()),
-        HashTree::list(writes.collect()),
+        PermutableHash::bag(timers),
+        PermutableHash::bag(overdue.collect()),
+        PermutableHash::list(durable.into_iter().collect()),
+        PermutableHash::list(writes.collect()),
         outbox_tree(node, permutations),
-        HashTree::list(node.forced_choices.iter().map(|&pick| HashTree::number(u64::from(pick))).collect()),
-        HashTree::number(node.workload_issued << 1 | u64::from(node.workload_op.is_some())),
+        PermutableHash::list(
+            node.forced_choices.iter().map(|&pick| PermutableHash::number(u64::from(pick))).collect(),
+        ),
+        PermutableHash::number(node.workload_issued << 1 | u64::from(node.workload_op.is_some())),
     ])
 }
 
 /// Builds the tree for an outbox. Messages waiting for the same write are sent together, so they are
 /// unordered.
-fn outbox_tree(node: &Node, permutations: &Permutations) -> HashTree {
+fn outbox_tree(node: &Node, permutations: &Permutations) -> PermutableHash {
     let first = node.writes.front().map_or(0, |write| write.id);
     let (mut sends, mut others) = (Vec::new(), Vec::new());
     for (barrier, outgoing) in &node.outbox {
-        let write_offset = HashTree::number(barrier.saturating_sub(first));
+        let write_offset = PermutableHash::number(barrier.saturating_sub(first));
         match outgoing {
             HeldOutput::Send { to, body } => {
-                sends.push(HashTree::list(vec![
+                sends.push(PermutableHash::list(vec![
                     write_offset,
                     permutations.node_leaf(*to),
                     permutations.tree(&body.symmetry_json()),
                 ]));
             }
             HeldOutput::Reply { op, body } => {
-                others.push(HashTree::list(vec![
+                others.push(PermutableHash::list(vec![
                     write_offset,
-                    HashTree::number(1 + op),
+                    PermutableHash::number(1 + op),
                     permutations.tree(&body.symmetry_json()),
                 ]));
             }
             HeldOutput::Note(note) => {
-                others.push(HashTree::list(vec![
+                others.push(PermutableHash::list(vec![
                     write_offset,
-                    HashTree::number(0),
+                    PermutableHash::number(0),
                     permutations.tree(&note.symmetry_json()),
                 ]));
             }
         }
     }
-    HashTree::list(vec![HashTree::bag(sends), HashTree::list(others)])
+    PermutableHash::list(vec![PermutableHash::bag(sends), PermutableHash::list(others)])
 }

@@ -7,7 +7,7 @@ use faultscope_core::NodeId;
 
 use super::bounds::{Bounds, DiskModel};
 use super::permuted_hashes::PermutedHashes;
-use super::symmetry::{Asymmetry, Permutations};
+use super::symmetry::{Permutations, SymmetryOffReason};
 use crate::action::Action;
 use crate::hash::StableHasher;
 use crate::monitor::{Evidence, MonitorStatus, Property, PropertyKind};
@@ -160,7 +160,7 @@ impl State {
         &self,
         groups: &[Vec<NodeId>],
         bounds: &Bounds,
-    ) -> Result<Permutations, Asymmetry> {
+    ) -> Result<Permutations, SymmetryOffReason> {
         Permutations::new(groups, &self.world, self.properties.iter().map(|hashed| &*hashed.property), bounds)
     }
 

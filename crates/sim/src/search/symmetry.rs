@@ -29,12 +29,12 @@ pub enum Symmetry {
         permutations: u32,
     },
     /// Symmetry reduction is disabled for the given reason.
-    Off(Asymmetry),
+    Off(SymmetryOffReason),
 }
 
 /// The reason a search does not use symmetry reduction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asymmetry {
+pub enum SymmetryOffReason {
     /// The lab declares no interchangeable nodes.
     Undeclared,
     /// The bounds disable it.
@@ -56,7 +56,7 @@ pub enum Asymmetry {
 }
 
 /// One hash per permutation.
-pub(super) type HashRow = Arc<[u64]>;
+pub(super) type HashPerPermutation = Arc<[u64]>;
 
 /// All permutations of the interchangeable nodes, starting with the identity.
 #[derive(Debug)]
@@ -74,18 +74,18 @@ impl Permutations {
         world: &World,
         properties: impl Iterator<Item = &'a Property>,
         bounds: &Bounds,
-    ) -> Result<Self, Asymmetry> {
+    ) -> Result<Self, SymmetryOffReason> {
         let exists = |id: &NodeId| world.node(*id).is_some();
         let groups = groups.iter().map(|group| group.iter().copied().filter(exists).collect::<Vec<_>>());
         let groups: Vec<Vec<NodeId>> = groups.filter(|group| group.len() > 1).collect();
         if groups.is_empty() {
-            return Err(Asymmetry::Undeclared);
+            return Err(SymmetryOffReason::Undeclared);
         }
         if !bounds.symmetry {
-            return Err(Asymmetry::Disabled);
+            return Err(SymmetryOffReason::Disabled);
         }
         if bounds.commands != Some(0) && world.has_workload() {
-            return Err(Asymmetry::PendingWorkload);
+            return Err(SymmetryOffReason::PendingWorkload);
         }
         check_symmetric(&groups, world, properties)?;
         Ok(Self { images: group_permutations(&groups)?, nodes: groups.concat() })
@@ -101,58 +101,68 @@ impl Permutations {
     }
 
     /// Hashes a tree under each permutation.
-    pub(super) fn hash_row(&self, tree: &HashTree) -> HashRow {
+    pub(super) fn hash_row(&self, tree: &PermutableHash) -> HashPerPermutation {
         self.images.iter().map(|image| self.hash(tree, image)).collect()
     }
 
     /// Converts JSON to a tree, prehashing subtrees that contain no interchangeable node.
-    pub(super) fn tree(&self, value: &Value) -> HashTree {
+    pub(super) fn tree(&self, value: &Value) -> PermutableHash {
         match value {
             Value::String(text) => self.string_leaf(text),
             Value::Array(items) => {
                 let children = items.iter().map(|item| self.tree(item)).collect();
-                if items.iter().all(is_node_id) { HashTree::bag(children) } else { HashTree::list(children) }
+                if items.iter().all(is_node_id) {
+                    PermutableHash::bag(children)
+                } else {
+                    PermutableHash::list(children)
+                }
             }
             Value::Object(fields) => {
                 let pairs = fields
                     .iter()
-                    .map(|(key, value)| HashTree::list(vec![self.string_leaf(key), self.tree(value)]));
-                HashTree::bag(pairs.collect())
+                    .map(|(key, value)| PermutableHash::list(vec![self.string_leaf(key), self.tree(value)]));
+                PermutableHash::bag(pairs.collect())
             }
-            Value::Null => HashTree::Hashed(stable_hash(&0_u8)),
-            Value::Bool(value) => HashTree::Hashed(stable_hash(&(1_u8, value))),
-            Value::Number(number) => HashTree::Hashed(stable_hash(&(2_u8, number.as_u64(), number.as_i64()))),
+            Value::Null => PermutableHash::Hashed(stable_hash(&0_u8)),
+            Value::Bool(value) => PermutableHash::Hashed(stable_hash(&(1_u8, value))),
+            Value::Number(number) => {
+                PermutableHash::Hashed(stable_hash(&(2_u8, number.as_u64(), number.as_i64())))
+            }
         }
     }
 
     /// Returns the leaf for a node id.
-    pub(super) fn node_leaf(&self, id: NodeId) -> HashTree {
-        if self.nodes.contains(&id) { HashTree::Node(id) } else { HashTree::Hashed(node_id_hash(id)) }
-    }
-
-    fn string_leaf(&self, text: &str) -> HashTree {
-        match text.parse() {
-            Ok(id) => self.node_leaf(id),
-            Err(_) => HashTree::Hashed(stable_hash(&(3_u8, text))),
+    pub(super) fn node_leaf(&self, id: NodeId) -> PermutableHash {
+        if self.nodes.contains(&id) {
+            PermutableHash::Node(id)
+        } else {
+            PermutableHash::Hashed(node_id_hash(id))
         }
     }
 
-    fn hash(&self, tree: &HashTree, image: &[NodeId]) -> u64 {
+    fn string_leaf(&self, text: &str) -> PermutableHash {
+        match text.parse() {
+            Ok(id) => self.node_leaf(id),
+            Err(_) => PermutableHash::Hashed(stable_hash(&(3_u8, text))),
+        }
+    }
+
+    fn hash(&self, tree: &PermutableHash, image: &[NodeId]) -> u64 {
         match tree {
-            HashTree::Hashed(hash) => *hash,
-            HashTree::Node(id) => {
+            PermutableHash::Hashed(hash) => *hash,
+            PermutableHash::Node(id) => {
                 let index = self.nodes.iter().position(|other| other == id);
                 node_id_hash(index.map_or(*id, |index| image[index]))
             }
-            HashTree::List(items) => list_hash(items.iter().map(|item| self.hash(item, image))),
-            HashTree::Bag(items) => bag_hash(items.iter().map(|item| self.hash(item, image))),
+            PermutableHash::List(items) => list_hash(items.iter().map(|item| self.hash(item, image))),
+            PermutableHash::Bag(items) => bag_hash(items.iter().map(|item| self.hash(item, image))),
         }
     }
 }
 
 /// A partially hashed value in which node ids can still be permuted.
 #[derive(Clone, Debug)]
-pub(super) enum HashTree {
+pub(super) enum PermutableHash {
     /// The hash of a subtree that no permutation changes.
     Hashed(u64),
     /// The id of an interchangeable node.
@@ -163,7 +173,7 @@ pub(super) enum HashTree {
     Bag(Vec<Self>),
 }
 
-impl HashTree {
+impl PermutableHash {
     pub(super) fn list(items: Vec<Self>) -> Self {
         match all_hashed(&items) {
             Some(hashes) => Self::Hashed(list_hash(hashes.into_iter())),
@@ -183,8 +193,9 @@ impl HashTree {
     }
 }
 
-fn all_hashed(items: &[HashTree]) -> Option<Vec<u64>> {
-    let hash = |item: &HashTree| if let HashTree::Hashed(hash) = item { Some(*hash) } else { None };
+fn all_hashed(items: &[PermutableHash]) -> Option<Vec<u64>> {
+    let hash =
+        |item: &PermutableHash| if let PermutableHash::Hashed(hash) = item { Some(*hash) } else { None };
     items.iter().map(hash).collect()
 }
 
@@ -214,33 +225,33 @@ fn check_symmetric<'a>(
     groups: &[Vec<NodeId>],
     world: &World,
     properties: impl Iterator<Item = &'a Property>,
-) -> Result<(), Asymmetry> {
+) -> Result<(), SymmetryOffReason> {
     if !SYMMETRY_SUPPORTED {
-        return Err(Asymmetry::Browser);
+        return Err(SymmetryOffReason::Browser);
     }
     if world.is_fifo() {
-        return Err(Asymmetry::FifoLinks);
+        return Err(SymmetryOffReason::FifoLinks);
     }
     if world.has_node_overrides() {
-        return Err(Asymmetry::NodeOverrides);
+        return Err(SymmetryOffReason::NodeOverrides);
     }
     let role_and_zone = |id: NodeId| world.node(id).map(|node| (node.role(), node.zone));
     if groups.iter().any(|group| group.iter().any(|&id| role_and_zone(id) != role_and_zone(group[0]))) {
-        return Err(Asymmetry::DifferentRoles);
+        return Err(SymmetryOffReason::DifferentRoles);
     }
     match properties.into_iter().find(|property| property.symmetry_json().is_none()) {
-        Some(property) => Err(Asymmetry::Property(property.id)),
+        Some(property) => Err(SymmetryOffReason::Property(property.id)),
         None => Ok(()),
     }
 }
 
 /// Returns the Cartesian product of the groups' permutations, each concatenated in group order.
-fn group_permutations(groups: &[Vec<NodeId>]) -> Result<Vec<Vec<NodeId>>, Asymmetry> {
+fn group_permutations(groups: &[Vec<NodeId>]) -> Result<Vec<Vec<NodeId>>, SymmetryOffReason> {
     let mut images = vec![Vec::new()];
     for group in groups {
         let count = (1..=group.len()).try_fold(images.len(), usize::checked_mul);
         if count.is_none_or(|count| count > MAX_PERMUTATIONS) {
-            return Err(Asymmetry::TooManyPermutations);
+            return Err(SymmetryOffReason::TooManyPermutations);
         }
         let orders = permute(group);
         let extend = |image: &Vec<NodeId>| -> Vec<Vec<NodeId>> {
@@ -279,7 +290,7 @@ mod tests {
         Permutations { images: group_permutations(groups).unwrap(), nodes: groups.concat() }
     }
 
-    fn hashes(value: &Value) -> HashRow {
+    fn hashes(value: &Value) -> HashPerPermutation {
         let permutations = permutations(&[servers(3)]);
         permutations.hash_row(&permutations.tree(value))
     }
@@ -291,14 +302,17 @@ mod tests {
         assert_eq!(images[0], groups.concat());
         assert_eq!(images.iter().collect::<BTreeSet<_>>().len(), 12);
         assert_eq!(group_permutations(&[servers(4)]).unwrap().len(), 24);
-        assert_eq!(group_permutations(&[servers(5)]), Err(Asymmetry::TooManyPermutations));
-        assert_eq!(group_permutations(&[servers(4), servers(2)]), Err(Asymmetry::TooManyPermutations));
+        assert_eq!(group_permutations(&[servers(5)]), Err(SymmetryOffReason::TooManyPermutations));
+        assert_eq!(
+            group_permutations(&[servers(4), servers(2)]),
+            Err(SymmetryOffReason::TooManyPermutations)
+        );
     }
 
     #[test]
     fn permuted_values_have_the_same_hash_set() {
         let (one, other) = (json!({"n1": 1, "n2": ["n3", 2]}), json!({"n3": 1, "n1": ["n2", 2]}));
-        let sorted = |row: HashRow| row.iter().copied().collect::<BTreeSet<u64>>();
+        let sorted = |row: HashPerPermutation| row.iter().copied().collect::<BTreeSet<u64>>();
         assert_ne!(hashes(&one)[0], hashes(&other)[0]);
         assert_eq!(sorted(hashes(&one)), sorted(hashes(&other)));
         for inequivalent in [

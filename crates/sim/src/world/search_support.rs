@@ -198,17 +198,17 @@ impl World {
 
     /// Returns the nodes' `Arc`s, servers first.
     pub(crate) fn node_arcs(&self) -> impl ExactSizeIterator<Item = &std::sync::Arc<Node>> {
-        NodeArcs { servers: self.servers.iter(), clients: self.clients.iter() }
+        NodeIter { servers: self.servers.iter(), clients: self.clients.iter() }
     }
 }
 
 /// An iterator over servers and then clients. Unlike `CriticalPaths`, it has an exact length.
-struct NodeArcs<'a> {
+struct NodeIter<'a> {
     servers: std::slice::Iter<'a, std::sync::Arc<Node>>,
     clients: std::slice::Iter<'a, std::sync::Arc<Node>>,
 }
 
-impl<'a> Iterator for NodeArcs<'a> {
+impl<'a> Iterator for NodeIter<'a> {
     type Item = &'a std::sync::Arc<Node>;
     fn next(&mut self) -> Option<Self::Item> {
         self.servers.next().or_else(|| self.clients.next())
@@ -219,7 +219,7 @@ impl<'a> Iterator for NodeArcs<'a> {
     }
 }
 
-impl ExactSizeIterator for NodeArcs<'_> {}
+impl ExactSizeIterator for NodeIter<'_> {}
 
 impl InFlightMessage {
     /// Returns whether the message is neither held nor due to be dropped.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, Asymmetry, Bounds, Counterexample, DiskModel, FnMonitor, KeyedRandom, Limit, MonitorStatus,
+    Action, Bounds, Counterexample, DiskModel, FnMonitor, IncompleteReason, KeyedRandom, MonitorStatus,
     Observation, Property, PropertyKind, Run, Search, SearchVerdict, SimConfig, Status, Step, StepKind,
-    StopCondition, Symmetry, TypedFactory, World, count_symmetry_classes,
+    StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World, count_symmetry_classes,
 };
 
 use super::{IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
@@ -166,10 +166,10 @@ fn limited_search_is_not_exhaustive() {
     let never: ObserveFn = |_, _, _| Observation::NotApplicable;
     let run = run_with_target(never, &[]);
     for (bounds, limit) in [
-        (Bounds { depth: Some(2), ..small_bounds() }, Limit::Depth),
-        (Bounds { states: 50, ..small_bounds() }, Limit::States),
-        (Bounds { bytes: 60_000, ..small_bounds() }, Limit::Memory),
-        (Bounds { messages: Some(1), ..small_bounds() }, Limit::Messages),
+        (Bounds { depth: Some(2), ..small_bounds() }, IncompleteReason::Depth),
+        (Bounds { states: 50, ..small_bounds() }, IncompleteReason::States),
+        (Bounds { bytes: 60_000, ..small_bounds() }, IncompleteReason::Memory),
+        (Bounds { messages: Some(1), ..small_bounds() }, IncompleteReason::Messages),
     ] {
         let search = run_search(&run, 0, bounds);
         assert_eq!((search.is_exhausted(), search.limits()), (false, &[limit][..]));
@@ -179,7 +179,7 @@ fn limited_search_is_not_exhaustive() {
     stopped.step(10);
     stopped.stop();
     assert!(stopped.progress().is_done && !stopped.is_exhausted());
-    assert_eq!(stopped.limits(), [Limit::Stopped]);
+    assert_eq!(stopped.limits(), [IncompleteReason::Stopped]);
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn clock_read_makes_search_incomplete() {
     };
     let config = SimConfig { properties, factory: Arc::new(factory), ..toy_config(1, 3, 1_000..3_000) };
     let search = run_search(&Run::new(Arc::new(config), Vec::new()), 0, small_bounds());
-    assert_eq!(search.limits(), [Limit::Clock]);
+    assert_eq!(search.limits(), [IncompleteReason::Clock]);
     assert!(!search.is_exhausted());
     assert_eq!(search.results()[0].verdict, SearchVerdict::Incomplete);
 }
@@ -313,7 +313,7 @@ fn false_symmetry_is_detected() {
 fn unserializable_monitor_disables_symmetry() {
     let search =
         Search::new(&symmetric_run(0, Some(|_, _, _| Observation::NotApplicable)), 0, small_bounds());
-    assert_eq!(search.symmetry(), Symmetry::Off(Asymmetry::Property("seen")));
+    assert_eq!(search.symmetry(), Symmetry::Off(SymmetryOffReason::Property("seen")));
 }
 
 /// Exceeding the limit on one path makes the verdict inconclusive, even if every state was visited.

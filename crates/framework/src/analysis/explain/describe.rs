@@ -142,7 +142,8 @@ impl CauseSearch {
             Correctness::Naive { flaw, .. } => flaw.get(lang),
             Correctness::Correct => "",
         };
-        let has_rule = self.cures.iter().any(|cure| cure.variant == variant && cure.has_rule);
+        let has_rule =
+            self.correct_alternatives.iter().any(|other| other.variant == variant && other.has_rule);
         let text = if has_rule { strings::EXPLAIN_MISSING_RULE } else { strings::EXPLAIN_OTHER_DESIGN };
         text.fill(lang, &[("flaw", flaw), ("title", title)])
     }

@@ -2,7 +2,7 @@
 
 use faultscope_scene::{ColorToken, Point, Rect, Style};
 
-use super::{TimeAxis, Tint, Widgets, font};
+use super::{TimeAxis, Tint, WidgetPainter, font};
 use crate::lab::units::format_thousands;
 
 /// One line of a chart.
@@ -39,7 +39,7 @@ fn round_up(value: u64) -> u64 {
     steps.into_iter().find(|&step| step >= value).unwrap_or(u64::MAX)
 }
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws a chart with its title, legend and scale, and returns the plot area. It needs about 120 × 50 px.
     pub fn chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {
         let mut header = rect.take_top(16.0);

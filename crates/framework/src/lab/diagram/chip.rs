@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use faultscope_scene::{ColorToken, Icon, Pen, Point, Rect, Style};
 
-use super::{Tint, Widgets, font};
+use super::{Tint, WidgetPainter, font};
 
 /// The state of a datum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -126,7 +126,7 @@ impl StripWindow {
 
 const CELL_GAP: f64 = 3.0;
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws a chip that fills the rectangle.
     pub fn chip(&mut self, rect: Rect, chip: &Chip) {
         if rect.width >= 1.0 && rect.height >= 1.0 {

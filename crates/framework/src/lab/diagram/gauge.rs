@@ -1,8 +1,8 @@
-//! Widgets for quantities: tallies of votes, bars, stacks of coins and the dial of a hash ring.
+//! Widgets for quantities: tallies of votes, bars, stacks of coins and hash rings.
 
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style};
 
-use super::{Tint, Widgets, font};
+use super::{Tint, WidgetPainter, font};
 
 /// The state of one vote in a tally.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub struct Vote {
 
 /// A range of a hash ring.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct DialArc {
+pub struct HashRingArc {
     /// The start, in turns clockwise from the top.
     pub start: f64,
     /// The clockwise extent, in turns.
@@ -45,7 +45,7 @@ const MIN_VOTE_PITCH: f64 = 9.0;
 /// The extra space for a tally's threshold bar, in pixels.
 const THRESHOLD_GAP: f64 = 6.0;
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws votes from the left, with a bar after the first `threshold` unless that is 0, and returns the width
     /// used. The circles are as large as the height allows. If they would be tiny, it draws a count: "5/9".
     pub fn tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {
@@ -142,7 +142,7 @@ impl Widgets<'_> {
     }
 
     /// Draws a ring of owners' ranges, `width` pixels thick. Ranges that are long enough are separated by gaps.
-    pub fn dial(&mut self, center: Point, radius: f64, width: f32, arcs: &[DialArc]) {
+    pub fn hash_ring(&mut self, center: Point, radius: f64, width: f32, arcs: &[HashRingArc]) {
         let gap = 2.0 / (std::f64::consts::TAU * radius.max(1.0));
         let mut pen = self.pen();
         for arc in arcs {

@@ -7,7 +7,7 @@ use faultscope_scene::{
 use faultscope_sim::{Node, Status};
 
 use super::gauge::cylinder;
-use super::{Diagram, NodePlacement, Tint, Widgets, font};
+use super::{Diagram, NodePlacement, Tint, WidgetPainter, font};
 use crate::lab::appearance::Outline;
 use crate::lab::i18n::status_label;
 
@@ -212,8 +212,8 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns widgets that draw on the same layer as node names, which stays visible when a lesson masks the data.
-    fn name_widgets(&mut self, id: NodeId) -> Widgets<'_> {
-        Widgets { layer: Layer::Nodes, ..self.widgets(id) }
+    fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
+        WidgetPainter { layer: Layer::Nodes, ..self.widgets(id) }
     }
 
     /// Returns the status text and its colour. A fault overrides the lab's text.
@@ -372,7 +372,7 @@ impl<'a> Diagram<'a> {
     }
 }
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws a name and an id. The id is dropped first, and is used alone if the name does not fit.
     fn name(&mut self, rect: Rect, id: NodeId, name: &str, anchor: Anchor) {
         let id = id.to_string();

@@ -2,7 +2,7 @@
 
 use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style, TextStyle};
 
-use super::{Tint, Widgets};
+use super::{Tint, WidgetPainter};
 
 /// The diagram's text styles. A line needs a height of 1.15 times the font size.
 pub mod font {
@@ -67,7 +67,7 @@ pub fn elide(content: &str, font: TextStyle, width: f64) -> Option<String> {
     (kept.chars().count() >= 3).then(|| format!("{kept}…"))
 }
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws one line, centred vertically and aligned by the font's anchor, and returns its width. Text that is
     /// too wide is set in the smallest font, and then shortened by [`elide`]. If the rectangle is too small even
     /// for that, nothing is drawn.

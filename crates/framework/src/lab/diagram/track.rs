@@ -2,7 +2,7 @@
 
 use faultscope_scene::{ColorToken, Point, Rect, Style};
 
-use super::{Chip, Tint, Widgets, font};
+use super::{Chip, Tint, WidgetPainter, font};
 
 /// A window of virtual time, laid out from left to right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ impl TimeAxis {
     }
 }
 
-impl Widgets<'_> {
+impl WidgetPainter<'_> {
     /// Draws named phases over bars in a rectangle of at least 22 px. Phases before `current` are done; a
     /// `current` of `names.len()` means that all are, and `None` that none has begun. If the names do not all
     /// fit, the current one gets the space.

@@ -8,8 +8,8 @@ use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
 use crate::lab::diagram::{
-    Chip, ChipState, DialArc, NodeStyle, StripWindow, TimeAxis, Tint, Vote, VoteState, Widgets, draw_badge,
-    draw_disc, draw_timer_arc,
+    Chip, ChipState, HashRingArc, NodeStyle, StripWindow, TimeAxis, Tint, Vote, VoteState, WidgetPainter,
+    draw_badge, draw_disc, draw_timer_arc,
 };
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::strings;
@@ -62,7 +62,7 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
     let (mut scene, mut occupied) = (Scene::new(SAMPLE_SIZE.0, SAMPLE_SIZE.1, ""), Vec::new());
     let (area, tint) = (scene.viewport().inset(4.0, 4.0), Tint::Epoch(SAMPLE_EPOCH));
     let (center, row) = (area.center(), area.centered(area.width, 16.0));
-    let mut widgets = Widgets::new(&mut scene, &mut occupied, None);
+    let mut widgets = WidgetPainter::new(&mut scene, &mut occupied, None);
     let mut disc = |center: Point, tint: Tint, outline: Outline| {
         draw_disc(
             &mut widgets.pen(),
@@ -111,14 +111,14 @@ fn draw_lab_symbol(symbol: LegendSymbol) -> Scene {
         LegendSymbol::Gauge => widgets.bar(row.inset(0.0, 3.0), 0.6, 0.0, Tint::owner(0)),
         LegendSymbol::Coins => widgets.coins(area.inflated(3.0).centered(24.0, 42.0), 3, 2, 5),
         LegendSymbol::Pulse => widgets.pulses(row, TimeAxis::sliding(4, 4), 4, &[1, 2], Tint::owner(0)),
-        LegendSymbol::Dial => {
-            let arc = |index| DialArc {
+        LegendSymbol::HashRing => {
+            let arc = |index| HashRingArc {
                 start: index as f64 / 3.0,
                 sweep: 1.0 / 3.0,
                 tint: Tint::owner(index),
                 is_pending: false,
             };
-            widgets.dial(center, 15.0, 5.0, &[0, 1, 2].map(arc));
+            widgets.hash_ring(center, 15.0, 5.0, &[0, 1, 2].map(arc));
         }
         LegendSymbol::Zone => _ = widgets.zone(area, "", Tint::owner(1)),
         LegendSymbol::Lock => widgets.icon(area.inset(8.0, 8.0), Icon::Lock, ColorToken::Ink),

@@ -15,10 +15,10 @@ const MAX_BARS: usize = 12;
 /// A partition and the shape that represents it.
 pub(super) struct PartitionShape {
     partition: NetworkPartition,
-    shape: BarrierShape,
+    shape: PartitionBoundary,
 }
 
-enum BarrierShape {
+enum PartitionBoundary {
     /// The points whose dot product with `normal` is `offset`. The normal points from the first side to the second.
     Line {
         normal: Point,
@@ -40,11 +40,11 @@ impl PartitionShape {
     /// Returns the fraction of a route at which it first crosses the barrier, or one half if it does not.
     pub(super) fn crossing(&self, route: &Route) -> f64 {
         let side = |progress: f64| match &self.shape {
-            BarrierShape::Line { normal, offset } => dot(route.at(progress), *normal) > *offset,
-            BarrierShape::Outlines(outlines) => {
+            PartitionBoundary::Line { normal, offset } => dot(route.at(progress), *normal) > *offset,
+            PartitionBoundary::Outlines(outlines) => {
                 outlines.iter().any(|outline| outline.contains(route.at(progress)))
             }
-            BarrierShape::Bars => progress >= 0.5,
+            PartitionBoundary::Bars => progress >= 0.5,
         };
         let start = side(0.0);
         (1..64).map(|step| f64::from(step) / 64.0).find(|&progress| side(progress) != start).unwrap_or(0.5)
@@ -60,16 +60,16 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, world: &World) -> Vec<PartitionSha
         let barrier =
             PartitionShape { shape: choose_shape(diagram, world, partition), partition: partition.clone() };
         match &barrier.shape {
-            BarrierShape::Line { normal, offset } => draw_line(diagram, partition, *normal, *offset),
-            BarrierShape::Outlines(outlines) => draw_outlines(diagram, partition, outlines),
-            BarrierShape::Bars => draw_bars(diagram, partition),
+            PartitionBoundary::Line { normal, offset } => draw_line(diagram, partition, *normal, *offset),
+            PartitionBoundary::Outlines(outlines) => draw_outlines(diagram, partition, outlines),
+            PartitionBoundary::Bars => draw_bars(diagram, partition),
         }
         barrier
     };
     world.partitions().iter().map(draw_one).collect()
 }
 
-fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartition) -> BarrierShape {
+fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartition) -> PartitionBoundary {
     let bodies = |side: &[NodeId]| -> Vec<NodePlacement> {
         diagram.placements.iter().filter(|placement| side.contains(&placement.id)).copied().collect()
     };
@@ -77,7 +77,7 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     let is_outside = |id: NodeId| !partition.from.contains(&id) && !partition.to.contains(&id);
     let is_partial = world.servers().any(|server| is_outside(server.id));
     if one.is_empty() || other.is_empty() || (is_partial && one.len() * other.len() <= MAX_BARS) {
-        return BarrierShape::Bars;
+        return PartitionBoundary::Bars;
     }
     if let Some(line) = separating_line(diagram, &one, &other).filter(|_| !is_partial) {
         return line;
@@ -98,7 +98,7 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
             None => outlines.push(outline),
         }
     }
-    BarrierShape::Outlines(outlines)
+    PartitionBoundary::Outlines(outlines)
 }
 
 /// Finds a line between the two sides that has a wide gap, crosses no node, and crosses few labels.
@@ -106,10 +106,10 @@ fn separating_line(
     diagram: &Diagram<'_>,
     one: &[NodePlacement],
     other: &[NodePlacement],
-) -> Option<BarrierShape> {
+) -> Option<PartitionBoundary> {
     /// The penalty for crossing one label, in pixels of gap.
     const CROSSING_COST: f64 = 60.0;
-    let mut best: Option<(f64, BarrierShape)> = None;
+    let mut best: Option<(f64, PartitionBoundary)> = None;
     for normal in (0..48).map(|step| unit_vector(f64::from(step) / 48.0)) {
         let reach = |rect: Rect| (rect.width * normal.x.abs() + rect.height * normal.y.abs()) / 2.0;
         let extent = |body: &NodePlacement| {
@@ -129,7 +129,7 @@ fn separating_line(
         let crossed = labels.filter(|&label| is_crossed(label)).count();
         let score = far - near - CROSSING_COST * crossed as f64;
         if crossed <= 3 && best.as_ref().is_none_or(|(best_score, _)| score > *best_score) {
-            best = Some((score, BarrierShape::Line { normal, offset }));
+            best = Some((score, PartitionBoundary::Line { normal, offset }));
         }
     }
     best.map(|(_, line)| line)

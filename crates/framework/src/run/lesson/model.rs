@@ -58,7 +58,7 @@ pub struct LessonStep {
     /// Whether the diagram is hidden until the goal is reached.
     pub hides_diagram: bool,
     pub(super) directives: Vec<Directive>,
-    pub(super) spotlight: Vec<String>,
+    pub(super) highlighted_nodes: Vec<String>,
     pub(super) masked: Vec<String>,
 }
 

@@ -196,7 +196,7 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             "until" | "do" | "assert" => {
                 step.directives.push(parse_directive(entry.keyword, entry, bindings)?);
             }
-            "highlight" => step.spotlight.extend(parse_node_list(entry, bindings)?),
+            "highlight" => step.highlighted_nodes.extend(parse_node_list(entry, bindings)?),
             "mask" => step.masked.extend(parse_node_list(entry, bindings)?),
             "pace" => set_once(&mut pace, parse_pace(entry)?, entry)?,
             "hide-diagram" => {
@@ -360,7 +360,7 @@ fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonErro
                     parse_duration_us(entry.expect_argument("within 10s")?).filter(|&us| us <= MAX_UNTIL_US);
                 set_once(&mut within_us, us.ok_or_else(|| entry.error(syntax))?, entry)?;
             }
-            "allow" => goal.allowed.push(parse_allowance(entry)?),
+            "allow" => goal.allowed.push(parse_fault_budget(entry)?),
             "solve" => goal.solution.push(parse_solution(entry, &mut local_bindings)?),
             "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
             _ => return Err(entry.unknown_keyword(&["reach", "within", "allow", "solve", "explanation"])),
@@ -374,7 +374,7 @@ fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonErro
     Ok(goal)
 }
 
-fn parse_allowance(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
+fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
     const SYNTAX: &str = "allow VERB TIMES";
     let to_error = || entry.error(LessonErrorKind::Syntax(SYNTAX));
     let (verb, times) = entry.expect_argument(SYNTAX)?.split_once(' ').ok_or_else(to_error)?;
@@ -451,7 +451,7 @@ step
         assert_eq!((lesson.id.as_str(), lesson.run.to_string().as_str()), ("sample", "x:y;r1;s4"));
         assert_eq!(lesson.title.get(Lang::Zh), "样例");
         let step = &lesson.steps[0];
-        assert_eq!((step.line, step.directives.len(), step.spotlight.len()), (8, 2, 2));
+        assert_eq!((step.line, step.directives.len(), step.highlighted_nodes.len()), (8, 2, 2));
         assert_eq!(step.narration.get(Lang::En), "{L} goes, and more.");
         assert_eq!(step.narration.get(Lang::Zh), "{L} 离开，还有更多。");
         let question = step.question.as_ref().expect("the step should have a question");

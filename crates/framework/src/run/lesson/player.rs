@@ -227,8 +227,8 @@ impl Player {
     }
 
     /// Returns the nodes that the current step lists under `highlight`.
-    pub fn spotlight(&self) -> Vec<NodeId> {
-        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.spotlight))
+    pub fn highlighted_nodes(&self) -> Vec<NodeId> {
+        self.step().map_or_else(Vec::new, |step| self.nodes(step, &step.highlighted_nodes))
     }
 
     /// Returns the current step's question.

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort};
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Vote as TallyVote, VoteState, Widgets, font,
+    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Vote as TallyVote, VoteState, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::commit::{
@@ -95,7 +95,7 @@ pub(super) fn draw(
 }
 
 /// Draws the decision as a chip with a heavier label.
-fn draw_decision(widgets: &mut Widgets<'_>, rect: Rect, decision: &Chip) {
+fn draw_decision(widgets: &mut WidgetPainter<'_>, rect: Rect, decision: &Chip) {
     if decision.state == ChipState::Absent || rect.height < 20.0 || decision.state == ChipState::Lost {
         return widgets.chip(rect, decision);
     }

@@ -1,7 +1,7 @@
 //! The evidence on which the observer judges one peer: a heartbeat trace, ping results or a φ curve.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, TimeAxis, Tint, Vote, VoteState, Widgets, font};
+use faultscope_framework::lab::diagram::{Diagram, TimeAxis, Tint, Vote, VoteState, WidgetPainter, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
@@ -75,7 +75,7 @@ impl PeerEvidence<'_> {
     }
 
     /// Draws the trace, and below it the silence on its way to the timeout. Returns the space for the verdict.
-    fn draw_heartbeats(&self, widgets: &mut Widgets<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
+    fn draw_heartbeats(&self, widgets: &mut WidgetPainter<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
         let mut trace = lane.centered(lane.width, 84.0);
         let past_us = (5 * self.params.timeout_us / 2).min(MAX_ARRIVALS as u64 * self.params.interval_us);
         let scroll = ScrollingAxis::new(trace, now_us, past_us, 3 * past_us / 5);
@@ -131,7 +131,7 @@ impl PeerEvidence<'_> {
     }
 
     /// Draws the last ten results, oldest first. Returns the space for the verdict.
-    fn draw_pings(&self, widgets: &mut Widgets<'_>, lane: Rect, lang: Lang) -> Rect {
+    fn draw_pings(&self, widgets: &mut WidgetPainter<'_>, lane: Rect, lang: Lang) -> Rect {
         let mut results = lane.centered(lane.width, 58.0);
         let counts = results.take_bottom(if results.height >= 32.0 { 16.0 } else { 0.0 });
         let verdict = results.take_right((results.width / 5.0).max(64.0));
@@ -162,7 +162,7 @@ impl PeerEvidence<'_> {
 
     /// Draws φ at both observers against the threshold, above a mark for each heartbeat. Returns the space for
     /// the verdict.
-    fn draw_phi(&self, widgets: &mut Widgets<'_>, mut plot: Rect, now_us: u64, lang: Lang) -> Rect {
+    fn draw_phi(&self, widgets: &mut WidgetPainter<'_>, mut plot: Rect, now_us: u64, lang: Lang) -> Rect {
         // A low lane has φ beside the verdict instead of below it.
         let is_low = plot.height < 29.0;
         let mut side = plot.take_right((plot.width / 5.0).max(if is_low { 120.0 } else { 80.0 }));

@@ -73,7 +73,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, di
 fn draw_observer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
     let (lang, node) = (diagram.lang(), world.node(OBSERVER));
     let queued = node.map_or(0, |node| node.waiting_inputs());
-    let mut parts: Vec<String> = accusers(world, OBSERVER, lang).into_iter().collect();
+    let mut parts: Vec<String> = describe_other_suspicions(world, OBSERVER, lang).into_iter().collect();
     parts.extend((queued > 1).then(|| strings::QUEUED.fill(lang, &[("count", &queued.to_string())])));
     // The header drops a status that does not fit in full.
     if !diagram.is_wide() && parts.len() > 1 {
@@ -94,7 +94,7 @@ fn draw_observer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> Rec
 }
 
 /// Describes which members other than the observer suspect `id`, if any do.
-fn accusers(world: World<'_>, id: NodeId, lang: Lang) -> Option<String> {
+fn describe_other_suspicions(world: World<'_>, id: NodeId, lang: Lang) -> Option<String> {
     let suspects =
         |member: &Member| member.peers.get(&id).is_some_and(|peer| peer.status != PeerStatus::Trusted);
     let members =
@@ -163,7 +163,8 @@ fn draw_lane_title(
         _ => strings::HEARTBEATS_FROM,
     };
     let subject = subject.fill(lang, &[("peer", &id)]);
-    let others = accusers(world, node.id, lang).map_or_else(String::new, |others| format!(" · {others}"));
+    let others = describe_other_suspicions(world, node.id, lang)
+        .map_or_else(String::new, |others| format!(" · {others}"));
     let mut widgets = diagram.widgets(OBSERVER);
     if let Some((error, tint)) = error {
         let used = widgets.text(row, error.get(lang), font::BODY.bold().end(), tint.text());

@@ -216,12 +216,12 @@ fn page_delay_series() -> Vec<TrialSeries> {
     let measured = |measured_s| measured_median(measured_s, words::ALERTMANAGER);
     vec![
         make_series("Alertmanager, alert 1", SampleUnit::Time, measured(30.0), |seed| {
-            PageLog::record(seed, Vec::new())
+            OnCallPages::record(seed, Vec::new())
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, TARGET)))
         }),
         make_series("Alertmanager, alert 2, + 40 s", SampleUnit::Time, measured(330.0), |seed| {
             let second_crash = vec![at(random_fault_time_us(seed) + 40 * SECOND_US, crash(SECOND_TARGET))];
-            PageLog::record(seed, second_crash)
+            OnCallPages::record(seed, second_crash)
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, SECOND_TARGET)))
         }),
         make_series(
@@ -240,14 +240,14 @@ fn page_delay_series() -> Vec<TrialSeries> {
 }
 
 /// The pages that the notifier sends after a target crashes.
-struct PageLog {
+struct OnCallPages {
     /// The time at which the notifier received the first alert.
     first_alert_us: Option<u64>,
     /// The time and alerts of each page.
     pages: Vec<(u64, Vec<Alert>)>,
 }
 
-impl PageLog {
+impl OnCallPages {
     /// Crashes the target, applies `actions` and records pages until the second group flush.
     fn record(seed: u64, mut actions: Vec<ScheduledAction>) -> Self {
         let from_us = random_fault_time_us(seed);
@@ -290,7 +290,7 @@ fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
         + KeyedRandom::new(seed, "back", 0, 0).in_range(&(60 * SECOND_US..200 * SECOND_US));
     let mut actions = vec![at(restart_us, Action::Restart(TARGET))];
     actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, crash(TARGET))));
-    let log = PageLog::record(seed, actions);
+    let log = OnCallPages::record(seed, actions);
     let is_resolved = log.pages.iter().any(|(_, firing)| !firing.contains(&(AlertKind::Down, TARGET)));
     if log.pages.is_empty() {
         TrialSample::Discarded

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Tint, Widgets, font};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Tint, WidgetPainter, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::detector::monitor::{
     Localization, Monitor, MonitoringNode, Params, Rule, SERVICE_COUNT, SampleStatus, SpanStatus, Target,
@@ -66,7 +66,7 @@ fn columns(mut row: Rect) -> [Rect; 3] {
 }
 
 impl StatusTable<'_> {
-    pub(super) fn draw(&self, widgets: &mut Widgets<'_>, mut rect: Rect) {
+    pub(super) fn draw(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect) {
         let method =
             if self.params.is_enabled(Rule::TraceCalls) { self.params.locate } else { Localization::None };
         let counts_errors = method != self.params.locate;
@@ -111,7 +111,14 @@ impl StatusTable<'_> {
         }
     }
 
-    fn draw_scrapes(&self, widgets: &mut Widgets<'_>, rect: Rect, index: usize, id: NodeId, target: &Target) {
+    fn draw_scrapes(
+        &self,
+        widgets: &mut WidgetPainter<'_>,
+        rect: Rect,
+        index: usize,
+        id: NodeId,
+        target: &Target,
+    ) {
         let mut rect = rect.centered(rect.width, 34.0);
         let strip = rect.take_bottom(if rect.height >= 26.0 { (rect.height - 18.0).min(12.0) } else { 0.0 });
         let (status, color) = match target.value {
@@ -136,7 +143,7 @@ impl StatusTable<'_> {
     }
 
     /// Draws the failures since the previous scrape, as a count or as a share of the service's requests.
-    fn draw_errors(&self, widgets: &mut Widgets<'_>, mut rect: Rect, target: &Target, as_count: bool) {
+    fn draw_errors(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, target: &Target, as_count: bool) {
         if matches!(target.value, SampleStatus::None | SampleStatus::Silent) {
             widgets.text(rect, "–", font::BODY, ColorToken::Quiet);
             return;
@@ -154,7 +161,7 @@ impl StatusTable<'_> {
     /// Draws a service's span, nested inside its caller's. Traces have no timings, so the width shows only depth.
     fn draw_span(
         &self,
-        widgets: &mut Widgets<'_>,
+        widgets: &mut WidgetPainter<'_>,
         mut rect: Rect,
         id: NodeId,
         trace: &[(NodeId, SpanStatus)],
@@ -173,7 +180,7 @@ impl StatusTable<'_> {
     }
 
     /// Draws one column per recent request, with the request's outcome where it involved the service.
-    fn draw_coverage(&self, widgets: &mut Widgets<'_>, rect: Rect, id: NodeId) {
+    fn draw_coverage(&self, widgets: &mut WidgetPainter<'_>, rect: Rect, id: NodeId) {
         for (index, trace) in self.monitor.traces.iter().enumerate().take(MAX_TRACES) {
             if trace.iter().any(|(other, _)| *other == id) {
                 let chip = if has_failed(trace) {

@@ -5,7 +5,7 @@ use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, fo
 use faultscope_protocol::election::Variant as Algorithm;
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
-use super::marks;
+use super::common;
 use crate::election::diagram_history::History;
 use crate::election::state::{leader_view, participants};
 use crate::election::{Node, World, strings};
@@ -17,8 +17,8 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     let nodes: Vec<Node<'_>> = participants(world).collect();
     let pitch = (area.width / nodes.len().max(1) as f64).min(220.0);
     if pitch < MIN_PITCH {
-        return marks::draw_crowd(world, diagram, area.inset(0.0, 6.0), &|node| {
-            marks::leader_tint(world, node)
+        return common::draw_as_discs(world, diagram, area.inset(0.0, 6.0), &|node| {
+            common::leader_tint(world, node)
         });
     }
     let numbers = world.params().filter(|params| params.variant == Algorithm::RandomMax);
@@ -52,7 +52,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
 }
 
 fn draw_column(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect, number: Option<u32>) {
-    let style = marks::style(world, diagram, node, NodeShape::Box);
+    let style = common::style(world, diagram, node, NodeShape::Box);
     let mut inside = diagram.node(node.id, rect, &NodeStyle { status: String::new(), ..style.clone() });
     let view = leader_view(node);
     let followed = view.and_then(|view| view.leader).filter(|&leader| leader != node.id);
@@ -66,7 +66,7 @@ fn draw_column(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let is_leader = view.is_some_and(|view| view.is_leader);
     if is_leader {
         let crown = inside.take_top((inside.height - 52.0).min(44.0));
-        marks::draw_crown(&mut widgets, crown.inset(4.0, 4.0), &style);
+        common::draw_crown(&mut widgets, crown.inset(4.0, 4.0), &style);
     }
     let figure = number.map_or_else(|| node.id.to_string(), |number| number.to_string());
     let color = if view.is_some() { ColorToken::Ink } else { ColorToken::Quiet };
@@ -90,5 +90,5 @@ fn draw_column(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
         let row = text_row(inside.take_bottom(15.0));
         widgets.first_fitting(row, &[&epoch], font::CAPTION.middle(), ColorToken::InkSoft);
     }
-    marks::draw_timeout(diagram, node, inside.take_top(10.0).inset(4.0, 2.0), &style);
+    common::draw_timeout(diagram, node, inside.take_top(10.0).inset(4.0, 2.0), &style);
 }

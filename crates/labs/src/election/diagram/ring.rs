@@ -4,7 +4,7 @@ use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, fo
 use faultscope_protocol::election::{Election, Message};
 use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
-use super::marks;
+use super::common;
 use crate::election::diagram_history::{History, IdProgress};
 use crate::election::state::participants;
 use crate::election::{Node, World, strings};
@@ -27,7 +27,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
             Some(Election::Ring(ring)) => strings::short_ring_id(ring.id).to_string(),
             _ => String::new(),
         };
-        let style = NodeStyle { subtitle, ..marks::style(world, diagram, node, NodeShape::Disc) };
+        let style = NodeStyle { subtitle, ..common::style(world, diagram, node, NodeShape::Disc) };
         diagram.node(node.id, disc, &style);
         if let Some(next) = nodes.get((index + 1) % nodes.len()).filter(|next| next.id != node.id) {
             diagram.styled_link(node.id, next.id, Style::stroke(ColorToken::Control, 2.0));
@@ -37,7 +37,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
             widgets.pen().arrowhead(disc.center(), tip, size, size, Style::fill(ColorToken::Control));
         }
         let crown = Rect::from_center(disc.at(0.5, 0.0), diameter / 3.0, diameter / 4.0);
-        marks::draw_crown(&mut diagram.widgets(node.id), crown, &style);
+        common::draw_crown(&mut diagram.widgets(node.id), crown, &style);
         if nodes.len() <= MAX_CAPTIONED_NODES && area.width >= 460.0 {
             let is_left = disc.center().x < center.x - 1.0;
             let x = if is_left { disc.x - CAPTION_WIDTH - 4.0 } else { disc.right() + 4.0 };
@@ -67,7 +67,7 @@ fn draw_caption(
     let role = NodeStyle { status: String::new(), ..style.clone() };
     diagram.caption(node.id, rect.take_top(18.0), &role, if is_left { Anchor::End } else { Anchor::Start });
     if !style.subtitle.is_empty() {
-        let chip = Chip::new(format!("ID {}", style.subtitle), marks::own_tint(world, node.id));
+        let chip = Chip::new(format!("ID {}", style.subtitle), common::own_tint(world, node.id));
         let bounds = if is_left { rect.take_right(chip.width()) } else { rect.take_left(chip.width()) };
         diagram.widgets(node.id).chip(bounds, &chip);
     }
@@ -80,7 +80,7 @@ fn draw_trails(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, c
         let index = f64::from(trail.origin.number().saturating_sub(1));
         let hops = f64::from(trail.hops).max(hops_in_flight(world, history, trail, diagram.now_us()));
         let (lane, start, sweep) = (radius - index * spacing, index / count, hops / count);
-        let color = marks::own_tint(world, trail.origin).stroke();
+        let color = common::own_tint(world, trail.origin).stroke();
         let mut widgets = diagram.widgets(None);
         let mut pen = widgets.pen();
         pen.arc(center, lane, start, sweep, Style::stroke(color, (spacing as f32 / 3.0).max(1.0)));

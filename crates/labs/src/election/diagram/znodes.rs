@@ -10,11 +10,11 @@ use faultscope_protocol::election::{Candidate, Election, PARENT_PATH, PARTICIPAN
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use serde_json::json;
 
-use super::marks;
+use super::common;
 use crate::election::diagram_history::History;
 use crate::election::state::{leader_view, participants};
 use crate::election::{Node, World, strings};
-use crate::lock::ensemble::{self, Ensemble};
+use crate::lock::coordination_diagram::{self, Ensemble};
 
 /// The smallest distance between two candidates' boxes, in pixels.
 const MIN_PITCH: f64 = 52.0;
@@ -39,7 +39,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
             .filter_map(|node| Some((node.id, &as_candidate(node)?.client)))
             .collect(),
         state: served.or_else(|| durable.max_by_key(|state| state.zxid)),
-        tint: &|id| marks::own_tint(world, id),
+        tint: &|id| common::own_tint(world, id),
         session_timer: |session| json!(Timer::Service(ServiceTimer::Session(session))),
     };
     area.take_top(4.0);
@@ -47,22 +47,23 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
     let head =
         service.draw(diagram, area.take_top((0.42 * height).clamp(108.0, 180.0)).centered(760.0, height));
     if let Some(first) =
-        service.state.and_then(|state| ensemble::queue(state, PARENT_PATH).into_iter().next())
+        service.state.and_then(|state| coordination_diagram::queue(state, PARENT_PATH).into_iter().next())
     {
         let style = NodeStyle {
             outline: Outline::Thick,
-            tint: marks::own_tint(world, first.owner),
+            tint: common::own_tint(world, first.owner),
             ..NodeStyle::default()
         };
         let crown = Rect::new(head.x, head.bottom() - 34.0, head.width - 6.0, 24.0);
-        marks::draw_crown(&mut diagram.widgets(None), crown, &style);
+        common::draw_crown(&mut diagram.widgets(None), crown, &style);
     }
     let count = participants(world).count();
     if area.width < MIN_PITCH * count as f64 {
         area.take_top(0.2 * area.height);
         let leads = |node: Node<'_>| leader_view(node).is_some_and(|view| view.is_leader);
-        let tint = |node: Node<'_>| if leads(node) { marks::own_tint(world, node.id) } else { Tint::Neutral };
-        return marks::draw_crowd(world, diagram, area, &tint);
+        let tint =
+            |node: Node<'_>| if leads(node) { common::own_tint(world, node.id) } else { Tint::Neutral };
+        return common::draw_as_discs(world, diagram, area, &tint);
     }
     let row = area.take_bottom((area.height - 44.0).min(132.0)).centered(200.0 * count as f64, height);
     for (index, node) in participants(world).enumerate() {
@@ -71,7 +72,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
 }
 
 fn draw_candidate(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
-    let tint = marks::own_tint(world, node.id);
+    let tint = common::own_tint(world, node.id);
     let mut style = NodeStyle { tint, ..diagram.node_style(node.id, NodeShape::Box) };
     let status = std::mem::take(&mut style.status);
     if rect.width < 110.0 {
@@ -95,13 +96,14 @@ fn draw_candidate(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, r
     let mut top = inside.centered(inside.width, 34.0);
     if style.outline == Outline::Thick {
         let crown = if candidate.znode.is_some() { top.take_left(top.width / 2.0) } else { top };
-        marks::draw_crown(&mut widgets, crown.inset(3.0, 3.0), &style);
+        common::draw_crown(&mut widgets, crown.inset(3.0, 3.0), &style);
     }
     if let Some(znode) = &candidate.znode {
-        let chip = Chip::new(ensemble::znode_label(znode), tint).pending_if(style.outline != Outline::Thick);
+        let chip = Chip::new(coordination_diagram::znode_label(znode), tint)
+            .pending_if(style.outline != Outline::Thick);
         widgets.chip(top.centered(48.0, 26.0), &chip);
     }
-    marks::draw_timeout(diagram, node, bar.inset(2.0, 4.0), &style);
+    common::draw_timeout(diagram, node, bar.inset(2.0, 4.0), &style);
 }
 
 /// Draws the number of candidates that the last deletion woke, which is more than one under the herd effect.

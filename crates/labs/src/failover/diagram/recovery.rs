@@ -2,7 +2,7 @@
 
 use faultscope_framework::lab::diagram::{Diagram, font};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::failover::{Outage, Rule, Site};
+use faultscope_protocol::failover::{FailoverMilestones, Rule, Site};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use faultscope_sim::Status;
 
@@ -45,13 +45,13 @@ pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> 
 }
 
 /// Returns a site's record of an outage. One that the site has not detected yet starts at its last contact.
-fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<Outage> {
+fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<FailoverMilestones> {
     let peer = world.node(state::peer_of(node.id))?;
     let is_silent =
         matches!(peer.status, Status::Down | Status::Paused) || world.is_partitioned(peer.id, node.id);
     let is_known = site.outage.detected_us > site.heard_us || (site.leading.is_some() && site.view.is_alone);
     if is_silent && !is_known {
-        return Some(Outage { heard_us: site.heard_us, ..Outage::default() });
+        return Some(FailoverMilestones { heard_us: site.heard_us, ..FailoverMilestones::default() });
     }
     (site.outage.detected_us > 0).then_some(site.outage)
 }

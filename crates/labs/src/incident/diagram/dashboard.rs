@@ -4,7 +4,7 @@
 //! read, so the dashboard cannot reveal a fault that the operator could not observe.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chart, Diagram, Series, TimeAxis, Tint, Widgets, font};
+use faultscope_framework::lab::diagram::{Chart, Diagram, Series, TimeAxis, Tint, WidgetPainter, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{
@@ -45,7 +45,7 @@ pub(super) fn draw(world: World<'_>, params: &Params, history: &IncidentHistory,
 
 /// Draws the error rate and, if there is space, the healthy hosts, with alerts, deployments and commands marked.
 fn draw_charts(
-    widgets: &mut Widgets<'_>,
+    widgets: &mut WidgetPainter<'_>,
     mut rect: Rect,
     axis: TimeAxis,
     history: &IncidentHistory,
@@ -92,7 +92,7 @@ fn draw_charts(
 
 /// Draws the load balancer and the reported hosts in tiers, joined by the calls between them.
 fn draw_service_map(
-    widgets: &mut Widgets<'_>,
+    widgets: &mut WidgetPainter<'_>,
     mut rect: Rect,
     console: &Console,
     report: &HealthReport,
@@ -157,7 +157,13 @@ fn draw_service_map(
     }
 }
 
-fn draw_card(widgets: &mut Widgets<'_>, rect: Rect, id: NodeId, name: &str, (status, tint): (&str, Tint)) {
+fn draw_card(
+    widgets: &mut WidgetPainter<'_>,
+    rect: Rect,
+    id: NodeId,
+    name: &str,
+    (status, tint): (&str, Tint),
+) {
     widgets.pen().rect(rect, 6.0, Style::fill(ColorToken::Sheet).with_stroke(tint.stroke(), 1.5));
     let mut inside = rect.inset(if rect.width >= 110.0 { 10.0 } else { 4.0 }, 0.0).centered(rect.width, 36.0);
     let second = inside.take_bottom(if inside.height >= 30.0 { inside.height / 2.0 } else { 0.0 });
@@ -172,7 +178,7 @@ fn draw_card(widgets: &mut Widgets<'_>, rect: Rect, id: NodeId, name: &str, (sta
     widgets.text(second, status, font, tint.text());
 }
 
-fn draw_call(widgets: &mut Widgets<'_>, from: Point, to: Point, has_failed: bool) {
+fn draw_call(widgets: &mut WidgetPainter<'_>, from: Point, to: Point, has_failed: bool) {
     if has_failed {
         widgets.pen().line(from, to, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
         if from.distance(to) >= 40.0 {

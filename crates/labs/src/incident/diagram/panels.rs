@@ -4,7 +4,7 @@ use faultscope_framework::lab::diagram::{
     Chart, Diagram, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState, font,
 };
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::incident::{Incident, MONITOR_ID, Params, Service};
+use faultscope_protocol::incident::{IncidentMilestones, MONITOR_ID, Params, Service};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 
 use super::super::diagram_history::{BUCKET_US, IncidentHistory};
@@ -20,7 +20,7 @@ fn format_duration(us: u64) -> String {
 }
 
 /// Returns the duration of each completed stage, followed by the time spent in the current one.
-fn durations_so_far(incident: &Incident, now_us: u64) -> Vec<u64> {
+fn durations_so_far(incident: &IncidentMilestones, now_us: u64) -> Vec<u64> {
     let mut durations: Vec<u64> =
         state::stage_durations(incident).into_iter().map_while(|duration| duration).collect();
     if incident.is_open() {

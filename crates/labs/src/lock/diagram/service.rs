@@ -2,14 +2,14 @@
 //! service with its queue of znodes.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, Widgets, font};
+use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::coordination::Timer as ServiceTimer;
 use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Variant};
 use faultscope_scene::{ColorToken, Point, Rect, Style};
 use serde_json::json;
 
-use crate::lock::ensemble::Ensemble;
+use crate::lock::coordination_diagram::Ensemble;
 use crate::lock::node_appearance::client_tint;
 use crate::lock::{Node, World, state, strings};
 
@@ -108,7 +108,7 @@ fn draw_ensemble(
 }
 
 /// Draws the largest padlock that fits: closed and in its holder's colour, or open.
-fn draw_padlock(widgets: &mut Widgets<'_>, rect: Rect, holder: Option<NodeId>) {
+fn draw_padlock(widgets: &mut WidgetPainter<'_>, rect: Rect, holder: Option<NodeId>) {
     let height = rect.height.min(rect.width / 0.8).min(58.0);
     let mut bounds = rect.centered(0.8 * height, height);
     let body = bounds.take_bottom(0.56 * height);

@@ -12,11 +12,11 @@ use crate::paxos::vote_tracker::{self, VoteTracker};
 pub(super) struct AcceptanceTracker(VoteTracker<Vote, Entry>);
 
 /// An entry chosen in the current step.
-pub(super) type Choice = vote_tracker::ChosenVote<Vote, Entry>;
+pub(super) type ChosenEntry = vote_tracker::ChosenVote<Vote, Entry>;
 
 impl AcceptanceTracker {
     /// Records the acceptances in `step` and returns the entry that they chose, if any.
-    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<Choice> {
+    pub(super) fn observe(&mut self, world: World<'_>, step: Step<'_>) -> Option<ChosenEntry> {
         let is_crash = step.kind == StepKind::Crash;
         let node = step.node.filter(|_| is_crash || !step.sent.is_empty()).and_then(|id| world.node(id))?;
         let params = node.params()?;

@@ -3,11 +3,11 @@
 //! It runs [`faultscope_protocol::paxos::multi`]. Log slots correspond to instances in the rest of the lab.
 
 mod acceptance_tracker;
+mod diagram_source;
 mod node_appearance;
 mod properties;
 mod state;
 mod strings;
-mod view;
 
 use std::sync::Arc;
 
@@ -27,8 +27,8 @@ use faultscope_protocol::paxos::multi::{Command, Message, MultiPaxosNode, Params
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld};
 
+use self::diagram_source::MultiPaxosHistory;
 use self::strings::{argument, command, command_name, setting, variant};
-use self::view::MultiPaxosHistory;
 use super::controls::{crash_acceptor, running};
 use super::node_appearance::role_name;
 use super::state::MAX_PROPOSERS;
@@ -167,7 +167,7 @@ impl LabModel for MultiPaxosModel {
     }
 
     fn draw(&self, world: World<'_>, history: &MultiPaxosHistory, diagram: &mut Diagram<'_>) {
-        view::draw(world, history, diagram);
+        diagram_source::draw(world, history, diagram);
     }
 
     fn message_style(
@@ -177,7 +177,7 @@ impl LabModel for MultiPaxosModel {
         message: &Message,
         _: Lang,
     ) -> MessageStyle {
-        view::message_style(world, to, message)
+        diagram_source::message_style(world, to, message)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

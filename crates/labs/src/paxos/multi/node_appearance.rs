@@ -4,8 +4,8 @@ use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppe
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, MultiPaxosNode, Phase, Proposer, Vote};
 
+use super::diagram_source::is_chosen;
 use super::strings::{self, format_entry};
-use super::view::is_chosen;
 use super::{Node, World, state};
 use crate::paxos::node_appearance::{ballot_appearance, client_appearance, role_name};
 use crate::paxos::state::ballot_epoch;

@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Widgets, font,
+    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::queue::{Log, Params, Record, RecordKind, Replica, TopicPartition};
@@ -176,7 +176,7 @@ struct LogRow<'a> {
 }
 
 impl LogRow<'_> {
-    fn draw(&self, widgets: &mut Widgets<'_>, mut rect: Rect, figures_width: f64) {
+    fn draw(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, figures_width: f64) {
         let Some((log, high_watermark)) = state::stored_log(self.world, self.broker, self.view.partition)
         else {
             return;
@@ -251,7 +251,7 @@ impl LogRow<'_> {
         }
     }
 
-    fn draw_name(&self, widgets: &mut Widgets<'_>, mut rect: Rect, is_wide: bool) {
+    fn draw_name(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, is_wide: bool) {
         let partition = self.view.partition;
         let (style, color) = if self.is_leader {
             (font::BODY.bold(), ColorToken::Ink)
@@ -282,7 +282,13 @@ impl LogRow<'_> {
     }
 
     /// Draws the consumer group's offset and lag, or else the log end offset.
-    fn draw_figures(&self, widgets: &mut Widgets<'_>, rect: Rect, log: &Log, position: Option<&Position>) {
+    fn draw_figures(
+        &self,
+        widgets: &mut WidgetPainter<'_>,
+        rect: Rect,
+        log: &Log,
+        position: Option<&Position>,
+    ) {
         let Some(&Position { offset, lag, .. }) = position else {
             let end = strings::LOG_END.fill(self.lang, &[("offset", &log.end().to_string())]);
             widgets.text(rect, &end, font::CAPTION, ColorToken::Quiet);

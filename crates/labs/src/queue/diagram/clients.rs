@@ -1,7 +1,7 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, Widgets, font};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, WidgetPainter, font};
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
 use faultscope_scene::{ColorToken, Rect, Style};
 
@@ -13,7 +13,7 @@ use crate::queue::{Node, World, state, strings};
 const CAPTIONED_ROW_HEIGHT: f64 = 38.0;
 
 /// Draws the newest chips that fit in one row, below a caption if there is room for one.
-fn draw_newest(widgets: &mut Widgets<'_>, mut rect: Rect, caption: (&str, ColorToken), chips: &[Chip]) {
+fn draw_newest(widgets: &mut WidgetPainter<'_>, mut rect: Rect, caption: (&str, ColorToken), chips: &[Chip]) {
     if rect.height >= CAPTIONED_ROW_HEIGHT - 4.0 {
         widgets.text(rect.take_top(15.0), caption.0, font::CAPTION, caption.1);
     }

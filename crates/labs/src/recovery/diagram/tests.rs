@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::recovery::Bank;
+use faultscope_protocol::recovery::RecoveryNode;
 
 use crate::recovery::LAB;
 use crate::testing::{any_contains, node_labels, random_trial};
@@ -24,7 +24,7 @@ fn diagram_matches_the_branches_under_faults() {
                 "{context}: {shared:?}"
             );
             for node in session.world().servers() {
-                let expected = if let Some(Bank::Branch(branch)) = node.machine::<Bank>() {
+                let expected = if let Some(RecoveryNode::Branch(branch)) = node.machine::<RecoveryNode>() {
                     format!("${}", branch.account.balance)
                 } else {
                     crashed += 1;

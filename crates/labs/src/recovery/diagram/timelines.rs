@@ -1,7 +1,7 @@
 //! One timeline per branch, with its checkpoints, the transfers between branches and the recovery line.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Widgets, font};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
 use faultscope_protocol::recovery::{Account, CheckpointMethod};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
@@ -140,7 +140,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
 
 /// Draws a transfer's arrow, and returns where to label it and in which colour.
 fn draw_transfer(
-    widgets: &mut Widgets<'_>,
+    widgets: &mut WidgetPainter<'_>,
     axes: TimelineAxes,
     mark: &TransferMark,
     end: u64,
@@ -166,7 +166,7 @@ fn draw_transfer(
 }
 
 /// Draws a checkpoint and returns its bounds.
-fn draw_checkpoint(widgets: &mut Widgets<'_>, axes: TimelineAxes, mark: &CheckpointMark) -> Rect {
+fn draw_checkpoint(widgets: &mut WidgetPainter<'_>, axes: TimelineAxes, mark: &CheckpointMark) -> Rect {
     let state = match mark.state {
         CheckpointState::Tentative => ChipState::Pending,
         CheckpointState::Permanent => ChipState::Stored,

@@ -6,7 +6,7 @@ use faultscope_framework::lab::units::format_thousands;
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::cluster::{Cluster, fill, tint};
-use super::dial::{self, RingGeometry};
+use super::hash_ring::{self, RingGeometry};
 use super::panel;
 use super::servers::NodePositions;
 use crate::ring::node_appearance::key_count;
@@ -40,7 +40,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
         draw_header(cluster, diagram, top.take_top(HEADER_HEIGHT), strings::MOD_N_TITLE, modulo);
         draw_header(cluster, diagram, top.take_bottom(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
     }
-    dial::draw(cluster, diagram, area);
+    hash_ring::draw(cluster, diagram, area);
 }
 
 /// Draws a scheme's name and the share of the keys that it moves.
@@ -86,12 +86,12 @@ fn draw_header(
 
 /// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
 fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, table: &KeyTable) {
-    let dial = RingGeometry::new(bounds, false);
-    dial.draw_dots(diagram, table, &|_| true);
-    if dial.radius < MIN_SERVERS_RADIUS {
+    let geometry = RingGeometry::new(bounds, false);
+    geometry.draw_dots(diagram, table, &|_| true);
+    if geometry.radius < MIN_SERVERS_RADIUS {
         return;
     }
-    let places = NodePositions::inside(cluster, dial.center, dial.inner_radius());
+    let places = NodePositions::inside(cluster, geometry.center, geometry.inner_radius());
     RingGeometry::draw_flows(diagram, table, &places);
     let mut widgets = diagram.widgets(None);
     for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {

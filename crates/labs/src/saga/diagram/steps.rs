@@ -2,7 +2,7 @@
 //! upper row is Try and the lower is Confirm or Cancel.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Widgets, font};
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction,
@@ -160,7 +160,7 @@ fn labels(service: NodeId, amount: i32, is_try: bool, lang: Lang) -> [String; 2]
 }
 
 /// Draws a step as a blank chip with the first label that fits, and a tick once it has committed.
-fn draw_step(widgets: &mut Widgets<'_>, rect: Rect, labels: [&str; 2], chip: Chip) {
+fn draw_step(widgets: &mut WidgetPainter<'_>, rect: Rect, labels: [&str; 2], chip: Chip) {
     let mut inside = rect.inset(2.0, 0.0);
     let (font, color) = match chip.state {
         _ if rect.width < 110.0 => (font::CAPTION, ColorToken::Ink),

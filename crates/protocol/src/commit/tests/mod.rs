@@ -105,12 +105,12 @@ fn lock_conflict_votes_no() {
 fn malformed_transfers_are_rejected() {
     let mut world = World::two_phase(2);
     let cases = [
-        (vec![], BadTransfer::Empty),
-        (vec![part(1, 1, 0)], BadTransfer::UnknownParticipant),
-        (vec![part(9, 1, 0)], BadTransfer::UnknownParticipant),
-        (vec![part(2, 1, -1), part(2, 1, 1)], BadTransfer::AccountTwice),
-        (vec![part(2, 1, -1), part(3, 1, 2)], BadTransfer::NotBalanced),
-        (vec![part(2, 1, i64::MAX), part(3, 1, i64::MAX)], BadTransfer::NotBalanced),
+        (vec![], TransferRejectReason::Empty),
+        (vec![part(1, 1, 0)], TransferRejectReason::UnknownParticipant),
+        (vec![part(9, 1, 0)], TransferRejectReason::UnknownParticipant),
+        (vec![part(2, 1, -1), part(2, 1, 1)], TransferRejectReason::AccountTwice),
+        (vec![part(2, 1, -1), part(3, 1, 2)], TransferRejectReason::NotBalanced),
+        (vec![part(2, 1, i64::MAX), part(3, 1, i64::MAX)], TransferRejectReason::NotBalanced),
     ];
     for (parts, error) in cases {
         let op = world.command(CLIENT, Command::Transfer { parts });

@@ -5,7 +5,7 @@ use faultscope_core::DisabledRules;
 use faultscope_testing::by_tier;
 
 use super::world::{World, without};
-use crate::commit::{BeginsAt, Command, Params, Reply, Rule, TransferPart, Variant};
+use crate::commit::{BeginRecipient, Command, Params, Reply, Rule, TransferPart, Variant};
 use crate::test_cluster::{ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
 
 const PARTICIPANTS: u16 = 3;
@@ -30,7 +30,7 @@ fn params(variant: Variant, seed: u64) -> Params {
         accounts: 4,
         initial_balance: 30,
         begin_attempts: 4,
-        begins_at: if seed % 3 == 1 { BeginsAt::Participant } else { BeginsAt::Coordinator },
+        begins_at: if seed % 3 == 1 { BeginRecipient::Participant } else { BeginRecipient::Coordinator },
         faults: u16::from(variant == Variant::PaxosCommit),
         ..Params::default()
     }

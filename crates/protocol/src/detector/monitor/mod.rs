@@ -22,7 +22,7 @@ use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};
 pub use note::Note;
 pub use notifier::{Notifier, OnCall};
-pub use scraper::{Monitor, SampleStatus, Target, blame};
+pub use scraper::{Monitor, SampleStatus, Target, locate_root_cause};
 use serde::Serialize;
 pub use service::{PendingRequest, ROUTES, Service};
 
@@ -156,7 +156,7 @@ pub enum MonitoringNode {
     OnCall(OnCall),
 }
 
-type Fx<'a> = Effects<'a, MonitoringNode>;
+type NodeEffects<'a> = Effects<'a, MonitoringNode>;
 
 impl Protocol for MonitoringNode {
     type Message = Message;
@@ -167,7 +167,7 @@ impl Protocol for MonitoringNode {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let boot_count = stable.boot_count.saturating_add(1);
         fx.persist_forced(Stable { boot_count });
         match fx.node_config().role {
@@ -178,7 +178,7 @@ impl Protocol for MonitoringNode {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Monitor(monitor) => monitor.handle(input, fx),
             Self::Notifier(notifier) => notifier.handle(input, fx),

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::message::{Alert, Message, Reply, Timer};
 use super::note::Note;
-use super::{Fx, MonitoringNode, Rule};
+use super::{MonitoringNode, NodeEffects, Rule};
 
 /// The notifier's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -27,12 +27,12 @@ pub struct Notifier {
 }
 
 impl Notifier {
-    pub(super) fn boot(fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Resolve, fx.params().resolve_us);
         Self::default()
     }
 
-    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Alarms { number, firing, culprit }, .. }
                 if number > self.number =>
@@ -71,14 +71,14 @@ impl Notifier {
         self.is_unwatched || !self.firing.is_empty() || !self.last_paged.is_empty()
     }
 
-    fn schedule_flush(&mut self, after_us: u64, fx: &mut Fx<'_>) {
+    fn schedule_flush(&mut self, after_us: u64, fx: &mut NodeEffects<'_>) {
         if !self.is_flush_scheduled && self.should_page() {
             self.is_flush_scheduled = true;
             fx.set_timer(Timer::Group, after_us);
         }
     }
 
-    fn send_page(&mut self, fx: &mut Fx<'_>) {
+    fn send_page(&mut self, fx: &mut NodeEffects<'_>) {
         self.last_paged.clone_from(&self.firing);
         let (firing, culprit, is_watched) = (self.firing.clone(), self.culprit, !self.is_unwatched);
         for recipient in fx.node_config().clients.iter() {
@@ -101,7 +101,7 @@ pub struct OnCall {
 }
 
 impl OnCall {
-    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Page { firing, culprit, is_watched }, .. } => {
                 fx.note(Note::Told { alarms: firing.len() as u32 });

@@ -7,7 +7,8 @@ use serde::Serialize;
 use super::message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};
 use super::note::Note;
 use super::{
-    Fx, Localization, MonitoringNode, NOTIFIER_ID, REQUEST_NUMBERS_PER_BOOT, Rule, SERVICE_COUNT, SHOP,
+    Localization, MonitoringNode, NOTIFIER_ID, NodeEffects, REQUEST_NUMBERS_PER_BOOT, Rule, SERVICE_COUNT,
+    SHOP,
 };
 
 /// The status of a target's latest sample.
@@ -66,7 +67,7 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    pub(super) fn boot(generation: u32, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(generation: u32, fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Scrape, fx.params().scrape_us);
         if fx.params().rules_us > 0 {
             // Rule evaluation is not aligned with scrapes.
@@ -79,7 +80,7 @@ impl Monitor {
         Self { number: u64::from(generation) * REQUEST_NUMBERS_PER_BOOT, targets, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Timer(Timer::Scrape) => self.scrape(fx),
             Input::Timer(Timer::ScrapeTimeout) => {
@@ -141,12 +142,12 @@ impl Monitor {
         }
     }
 
-    fn mark_stale(&mut self, target: NodeId, fx: &mut Fx<'_>) {
+    fn mark_stale(&mut self, target: NodeId, fx: &mut NodeEffects<'_>) {
         self.targets.insert(target, Target::default());
         fx.note(Note::WentStale { target });
     }
 
-    fn scrape(&mut self, fx: &mut Fx<'_>) {
+    fn scrape(&mut self, fx: &mut NodeEffects<'_>) {
         self.number += 1;
         for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.rounds_left > 0) {
             record.rounds_left -= 1;
@@ -162,7 +163,7 @@ impl Monitor {
         fx.set_timer(Timer::Scrape, fx.params().scrape_us);
     }
 
-    fn on_metrics(&mut self, target: NodeId, generation: u32, total: (u32, u32), fx: &mut Fx<'_>) {
+    fn on_metrics(&mut self, target: NodeId, generation: u32, total: (u32, u32), fx: &mut NodeEffects<'_>) {
         let Some(record) = self.targets.get_mut(&target).filter(|record| record.scrape_pending) else {
             return;
         };
@@ -184,7 +185,7 @@ impl Monitor {
     }
 
     /// Marks every target with an outstanding scrape as unresponsive.
-    fn on_scrape_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_scrape_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.scrape_pending) {
             if record.value != SampleStatus::Silent {
                 fx.note(Note::Silent { target: *target });
@@ -194,7 +195,7 @@ impl Monitor {
     }
 
     /// Evaluates the alert rules and sends the result to the notifier.
-    fn evaluate(&mut self, fx: &mut Fx<'_>) {
+    fn evaluate(&mut self, fx: &mut NodeEffects<'_>) {
         for (target, record) in &mut self.targets {
             let (requests, failed) = record.delta;
             let has_errors = record.value == SampleStatus::Fresh && failed > 0 && 2 * failed >= requests;
@@ -210,7 +211,7 @@ impl Monitor {
                 }
             }
         }
-        let culprit = self.blame(fx);
+        let culprit = self.locate_root_cause(fx);
         if let Some(target) = culprit.filter(|_| culprit != self.culprit) {
             fx.note(Note::Blames { target });
         }
@@ -221,7 +222,7 @@ impl Monitor {
         fx.send(NOTIFIER_ID, Message::Alarms { number: self.number + self.evaluations, firing, culprit });
     }
 
-    fn on_hold_elapsed(&mut self, cause: AlertKind, target: NodeId, fx: &mut Fx<'_>) {
+    fn on_hold_elapsed(&mut self, cause: AlertKind, target: NodeId, fx: &mut NodeEffects<'_>) {
         if cause == AlertKind::Restart {
             self.alarms.remove(&(cause, target));
         } else if let Some(is_firing) = self.alarms.get_mut(&(cause, target)) {
@@ -230,7 +231,7 @@ impl Monitor {
         }
     }
 
-    fn blame(&self, fx: &Fx<'_>) -> Option<NodeId> {
+    fn locate_root_cause(&self, fx: &NodeEffects<'_>) -> Option<NodeId> {
         if fx.params().locate == Localization::None {
             return None;
         }
@@ -240,7 +241,11 @@ impl Monitor {
         }
         // The traces come from the shop, so they are out of date unless it is scraped and responds.
         let shop = self.targets.get(&SHOP).filter(|record| record.is_listed)?;
-        if shop.value == SampleStatus::Silent { Some(SHOP) } else { blame(&self.traces, fx.params().locate) }
+        if shop.value == SampleStatus::Silent {
+            Some(SHOP)
+        } else {
+            locate_root_cause(&self.traces, fx.params().locate)
+        }
     }
 }
 
@@ -251,7 +256,7 @@ fn argmax(counts: impl Iterator<Item = (NodeId, u64)>) -> Option<NodeId> {
 }
 
 /// Returns the service most likely to be at fault according to `traces`.
-pub fn blame(traces: &[Trace], locate: Localization) -> Option<NodeId> {
+pub fn locate_root_cause(traces: &[Trace], locate: Localization) -> Option<NodeId> {
     let is_failed = |trace: &&Trace| trace.iter().any(|(_, span)| *span != SpanStatus::Ok);
     let failed: Vec<&Trace> = traces.iter().filter(is_failed).collect();
     let mut services: Vec<NodeId> = Vec::new();

@@ -6,7 +6,7 @@ use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
 use super::message::{Command, Message, Reply, SpanStatus, Timer, Trace};
-use super::{Fx, MonitoringNode, REQUEST_NUMBERS_PER_BOOT, SHOP};
+use super::{MonitoringNode, NodeEffects, REQUEST_NUMBERS_PER_BOOT, SHOP};
 
 const CART: NodeId = NodeId::server(4);
 const SEARCH: NodeId = NodeId::server(5);
@@ -49,14 +49,14 @@ pub struct Service {
 }
 
 impl Service {
-    pub(super) fn boot(generation: u32, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(generation: u32, fx: &mut NodeEffects<'_>) -> Self {
         if fx.id() == SHOP {
             fx.set_timer(Timer::User, fx.params().request_us);
         }
         Self { generation, last_number: u64::from(generation) * REQUEST_NUMBERS_PER_BOOT, ..Self::default() }
     }
 
-    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Request { number, route } } => {
                 self.start_request(PendingRequest { from: Some((from, number)), route }, fx);
@@ -91,7 +91,7 @@ impl Service {
         }
     }
 
-    fn start_request(&mut self, call: PendingRequest, fx: &mut Fx<'_>) {
+    fn start_request(&mut self, call: PendingRequest, fx: &mut NodeEffects<'_>) {
         self.last_number += 1;
         self.open.insert(self.last_number, call);
         let extra_delay_us = if self.is_slow { 2 * fx.params().call_us } else { 0 };
@@ -99,13 +99,13 @@ impl Service {
     }
 
     /// Returns the next service on the request's route, if any.
-    fn next_hop(&self, number: u64, fx: &Fx<'_>) -> Option<NodeId> {
+    fn next_hop(&self, number: u64, fx: &NodeEffects<'_>) -> Option<NodeId> {
         let route = ROUTES.get(usize::from(self.open.get(&number)?.route))?;
         let index = route.iter().position(|id| *id == fx.id())?;
         route.get(index + 1).copied()
     }
 
-    fn call_next_hop(&mut self, number: u64, fx: &mut Fx<'_>) {
+    fn call_next_hop(&mut self, number: u64, fx: &mut NodeEffects<'_>) {
         let Some(next) = self.next_hop(number, fx) else {
             return self.complete_request(number, Trace::new(), fx);
         };
@@ -117,7 +117,7 @@ impl Service {
     }
 
     /// Completes a request, appending this service's span to the downstream trace.
-    fn complete_request(&mut self, number: u64, mut trace: Trace, fx: &mut Fx<'_>) {
+    fn complete_request(&mut self, number: u64, mut trace: Trace, fx: &mut NodeEffects<'_>) {
         let Some(call) = self.open.remove(&number) else { return };
         let has_failed = trace.iter().any(|(_, span)| *span != SpanStatus::Ok);
         *(if has_failed { &mut self.failed } else { &mut self.ok }) += 1;

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::message::{Message, Vote};
 use super::note::Note;
-use super::{Ballot, BySlot, Fx, Rule, Stable};
+use super::{Ballot, BySlot, NodeEffects, Rule, Stable};
 
 /// An acceptor's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -21,7 +21,7 @@ impl Acceptor {
         Self { promised: stable.promised, accepted: stable.accepted }
     }
 
-    pub(super) fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    pub(super) fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Prepare { ballot, from_slot } => self.on_prepare(from, ballot, from_slot, fx),
             Message::Accept { ballot, slot, entry } => self.on_accept(from, slot, Vote { ballot, entry }, fx),
@@ -30,7 +30,7 @@ impl Acceptor {
     }
 
     /// Phase 1b: promises a ballot that is higher than all earlier ones. Duplicates are ignored.
-    fn on_prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: u64, fx: &mut Fx<'_>) {
+    fn on_prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: u64, fx: &mut NodeEffects<'_>) {
         match self.promised {
             Some(promised) if promised > ballot => reject(from, ballot, promised, fx),
             Some(promised) if promised == ballot => {}
@@ -47,7 +47,7 @@ impl Acceptor {
     }
 
     /// Phase 2b: accepts the proposal unless a higher ballot was promised.
-    fn on_accept(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn on_accept(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         let Vote { ballot, entry } = vote;
         if let Some(promised) = self.promised.filter(|&promised| promised > ballot)
             && fx.params().is_enabled(Rule::Phase2b)
@@ -65,7 +65,7 @@ impl Acceptor {
         }
     }
 
-    fn persist(&self, fx: &mut Fx<'_>) {
+    fn persist(&self, fx: &mut NodeEffects<'_>) {
         if fx.params().is_enabled(Rule::StableStorage) {
             let (promised, accepted) = (self.promised, self.accepted.clone());
             fx.persist_forced(Stable { promised, accepted, ..Stable::default() });
@@ -73,7 +73,7 @@ impl Acceptor {
     }
 }
 
-fn reject(from: NodeId, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
+fn reject(from: NodeId, ballot: Ballot, promised: Ballot, fx: &mut NodeEffects<'_>) {
     fx.note(Note::Refused { ballot, promised });
     if fx.params().is_enabled(Rule::Nack) {
         fx.send(from, Message::Nack { ballot, promised });

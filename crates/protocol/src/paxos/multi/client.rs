@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer, Value};
 use super::note::Note;
-use super::{Fx, MultiPaxosNode, Rule};
+use super::{MultiPaxosNode, NodeEffects, Rule};
 
 /// A client's outstanding request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -33,7 +33,7 @@ pub struct Client {
 }
 
 impl Client {
-    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {
                 self.queue.push_back((op, body));
@@ -48,7 +48,7 @@ impl Client {
         }
     }
 
-    fn start_next_request(&mut self, fx: &mut Fx<'_>) {
+    fn start_next_request(&mut self, fx: &mut NodeEffects<'_>) {
         if self.call.is_some() {
             return;
         }
@@ -57,7 +57,7 @@ impl Client {
         self.send_request(fx);
     }
 
-    fn send_request(&mut self, fx: &mut Fx<'_>) -> Option<NodeId> {
+    fn send_request(&mut self, fx: &mut NodeEffects<'_>) -> Option<NodeId> {
         let call = self.call.as_mut()?;
         let index = self.proposer_index.checked_rem(fx.params().proposers)?;
         let proposer = fx.params().proposers().nth(usize::from(index))?;
@@ -67,7 +67,7 @@ impl Client {
         Some(proposer)
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         self.proposer_index = self.proposer_index.wrapping_add(1);
         if let Some(proposer) = self.send_request(fx) {
             fx.note(Note::ClientRetried { proposer });
@@ -76,7 +76,7 @@ impl Client {
 
     /// Follows a redirect to the leader. Redirects from any proposer but the current one are stale and
     /// ignored.
-    fn on_not_leader(&mut self, from: NodeId, op: u64, leader: NodeId, fx: &mut Fx<'_>) {
+    fn on_not_leader(&mut self, from: NodeId, op: u64, leader: NodeId, fx: &mut NodeEffects<'_>) {
         let proposers: Vec<NodeId> = fx.params().proposers().collect();
         let contacted = proposers.get(usize::from(self.proposer_index) % proposers.len().max(1)).copied();
         let index = proposers.iter().position(|&proposer| proposer == leader);
@@ -88,7 +88,7 @@ impl Client {
         }
     }
 
-    fn on_response(&mut self, op: u64, value: Value, fx: &mut Fx<'_>) {
+    fn on_response(&mut self, op: u64, value: Value, fx: &mut NodeEffects<'_>) {
         if self.call.is_none_or(|call| call.op != op) {
             return;
         }

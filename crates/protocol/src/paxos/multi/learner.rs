@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 
 use super::message::{Entry, Message, Timer, Vote};
 use super::note::Note;
-use super::{Fx, LogReplica, MultiPaxosNode, Rule, Stable};
+use super::{LogReplica, MultiPaxosNode, NodeEffects, Rule, Stable};
 
 /// A learner's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -34,7 +34,7 @@ impl Learner {
         Self { replica: LogReplica::new(stable.log), open: VecMap::new(), highest_chosen_slot: 0 }
     }
 
-    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Accepted { ballot, slot, entry } } => {
                 self.on_accepted(from, slot, Vote { ballot, entry }, fx);
@@ -48,7 +48,7 @@ impl Learner {
         }
     }
 
-    fn on_accepted(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut Fx<'_>) {
+    fn on_accepted(&mut self, from: NodeId, slot: u64, vote: Vote, fx: &mut NodeEffects<'_>) {
         if self.replica.log.contains_key(&slot) {
             return;
         }
@@ -59,7 +59,7 @@ impl Learner {
         }
     }
 
-    fn learn(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+    fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.open.remove(&slot);
         if self.replica.learn(slot, entry) {
             fx.persist_lazily(Stable { log: self.replica.journal.clone(), ..Stable::default() });
@@ -69,7 +69,7 @@ impl Learner {
     }
 
     /// Records that `slot` is chosen, and schedules a catch-up if that reveals a gap.
-    fn observe_chosen_slot(&mut self, slot: u64, fx: &mut Fx<'_>) {
+    fn observe_chosen_slot(&mut self, slot: u64, fx: &mut NodeEffects<'_>) {
         let had_gap = self.has_gap();
         self.highest_chosen_slot = self.highest_chosen_slot.max(slot);
         if self.has_gap() && !had_gap {
@@ -81,7 +81,7 @@ impl Learner {
         self.replica.chosen_below <= self.highest_chosen_slot
     }
 
-    fn catch_up(&mut self, fx: &mut Fx<'_>) {
+    fn catch_up(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.has_gap() || !fx.params().is_enabled(Rule::CatchUp) {
             return;
         }

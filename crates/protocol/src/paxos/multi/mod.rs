@@ -165,7 +165,7 @@ pub enum MultiPaxosNode {
     Client(Client),
 }
 
-type Fx<'a> = Effects<'a, MultiPaxosNode>;
+type NodeEffects<'a> = Effects<'a, MultiPaxosNode>;
 
 impl Protocol for MultiPaxosNode {
     type Message = Message;
@@ -176,7 +176,7 @@ impl Protocol for MultiPaxosNode {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Client(Client::default()),
             PROPOSER => Self::Proposer(Proposer::boot(stable, fx)),
@@ -185,7 +185,7 @@ impl Protocol for MultiPaxosNode {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match (self, input) {
             (Self::Client(client), input) => client.handle(input, fx),
             (_, Input::Command { op, .. }) => fx.reply(op, Reply::WrongRole),

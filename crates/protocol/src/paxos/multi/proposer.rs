@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::message::{Command, Entry, Message, Timer, Vote};
 use super::note::Note;
-use super::{Backoff, Ballot, Fx, LogReplica, MultiPaxosNode, Rule, Stable, Tally};
+use super::{Backoff, Ballot, LogReplica, MultiPaxosNode, NodeEffects, Rule, Stable, Tally};
 
 /// The maximum number of entries returned for one `Fetch`.
 const MAX_FETCH_ENTRIES: usize = 20;
@@ -57,7 +57,7 @@ pub struct Proposer {
 }
 
 impl Proposer {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         let zero_ballot = Ballot { round: 0, proposer: fx.id() };
         let others: VecSet<NodeId> = other_proposers(fx).collect();
         for &other in &others {
@@ -83,7 +83,7 @@ impl Proposer {
         proposer
     }
 
-    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<MultiPaxosNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Phase) => self.on_phase_timeout(fx),
@@ -94,7 +94,7 @@ impl Proposer {
         }
     }
 
-    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut Fx<'_>) {
+    fn on_message(&mut self, from: NodeId, body: Message, fx: &mut NodeEffects<'_>) {
         match body {
             Message::Request { op, body } => self.on_request(from, op, body, fx),
             Message::Promise { ballot, accepted } => self.on_promise(from, ballot, accepted, fx),
@@ -114,11 +114,11 @@ impl Proposer {
         self.up.first().copied().map_or(own_id, |first| first.min(own_id))
     }
 
-    fn leader(&self, fx: &Fx<'_>) -> NodeId {
+    fn leader(&self, fx: &NodeEffects<'_>) -> NodeId {
         self.presumed_leader(fx.id())
     }
 
-    fn send_heartbeats(&mut self, fx: &mut Fx<'_>) {
+    fn send_heartbeats(&mut self, fx: &mut NodeEffects<'_>) {
         let chosen_below = self.replica.chosen_below;
         for other in other_proposers(fx).chain(fx.params().learners()) {
             fx.send(other, Message::Alive { chosen_below });
@@ -126,7 +126,7 @@ impl Proposer {
         fx.set_timer(Timer::Alive, fx.params().alive_us);
     }
 
-    fn on_alive(&mut self, from: NodeId, chosen_below: u64, fx: &mut Fx<'_>) {
+    fn on_alive(&mut self, from: NodeId, chosen_below: u64, fx: &mut NodeEffects<'_>) {
         self.up.insert(from);
         fx.set_timer(Timer::Suspect(from), fx.params().suspect_us);
         let slot = self.replica.chosen_below;
@@ -140,7 +140,7 @@ impl Proposer {
         }
     }
 
-    fn suspect(&mut self, node: NodeId, fx: &mut Fx<'_>) {
+    fn suspect(&mut self, node: NodeId, fx: &mut NodeEffects<'_>) {
         if !fx.params().is_enabled(Rule::LeaderDetector) || !self.up.remove(&node) {
             return;
         }
@@ -150,7 +150,7 @@ impl Proposer {
         }
     }
 
-    fn step_down(&mut self, fx: &mut Fx<'_>) {
+    fn step_down(&mut self, fx: &mut NodeEffects<'_>) {
         let leader = self.leader(fx);
         self.phase = Phase::Following;
         fx.cancel_timer(Timer::Phase);
@@ -164,7 +164,7 @@ impl Proposer {
     // Phase 1, run once for all slots.
 
     /// Starts phase 1, persisting the new round before sending it.
-    fn begin_ballot(&mut self, fx: &mut Fx<'_>) {
+    fn begin_ballot(&mut self, fx: &mut NodeEffects<'_>) {
         self.round = self.round.max(self.highest.round).saturating_add(1);
         self.ballot = Ballot { round: self.round, proposer: fx.id() };
         (self.highest, self.phase) = (self.ballot, Phase::Preparing);
@@ -182,7 +182,13 @@ impl Proposer {
         fx.set_timer(Timer::Phase, fx.params().phase_timeout_us);
     }
 
-    fn on_promise(&mut self, from: NodeId, ballot: Ballot, accepted: Vec<(u64, Vote)>, fx: &mut Fx<'_>) {
+    fn on_promise(
+        &mut self,
+        from: NodeId,
+        ballot: Ballot,
+        accepted: Vec<(u64, Vote)>,
+        fx: &mut NodeEffects<'_>,
+    ) {
         if self.phase != Phase::Preparing || self.ballot != ballot {
             return;
         }
@@ -193,7 +199,7 @@ impl Proposer {
     }
 
     /// Re-proposes the entries reported in the promises and fills gaps with no-ops.
-    fn become_leader(&mut self, fx: &mut Fx<'_>) {
+    fn become_leader(&mut self, fx: &mut NodeEffects<'_>) {
         let mut reported: VecMap<u64, Vote> = VecMap::new();
         for (slot, vote) in self.promises.values().flatten() {
             let highest = reported.entry(*slot).or_insert(*vote);
@@ -228,7 +234,7 @@ impl Proposer {
 
     // Phase 2, one round trip per command.
 
-    fn on_request(&mut self, client: NodeId, op: u64, body: Command, fx: &mut Fx<'_>) {
+    fn on_request(&mut self, client: NodeId, op: u64, body: Command, fx: &mut NodeEffects<'_>) {
         if let Some(value) = self.replica.cached_result(client, op) {
             return fx.send(client, Message::Answer { op, value });
         }
@@ -253,18 +259,25 @@ impl Proposer {
         }
     }
 
-    fn propose(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+    fn propose(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.proposals.insert(slot, entry);
         self.send_accepts(slot, entry, fx);
     }
 
-    fn send_accepts(&self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+    fn send_accepts(&self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         for acceptor in fx.params().acceptors() {
             fx.send(acceptor, Message::Accept { ballot: self.ballot, slot, entry });
         }
     }
 
-    fn on_accepted(&mut self, from: NodeId, ballot: Ballot, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+    fn on_accepted(
+        &mut self,
+        from: NodeId,
+        ballot: Ballot,
+        slot: u64,
+        entry: Entry,
+        fx: &mut NodeEffects<'_>,
+    ) {
         let is_current_ballot = self.phase == Phase::Leading && self.ballot == ballot;
         if !is_current_ballot || self.proposals.get(&slot) != Some(&entry) {
             return;
@@ -281,7 +294,7 @@ impl Proposer {
     }
 
     /// Records a chosen entry. A leader also responds to the clients whose commands this applies.
-    fn learn(&mut self, slot: u64, entry: Entry, fx: &mut Fx<'_>) {
+    fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.proposals.remove(&slot);
         self.tally.remove(&slot);
         let first_unapplied = self.replica.chosen_below;
@@ -302,7 +315,7 @@ impl Proposer {
         }
     }
 
-    fn on_fetch(&mut self, from: NodeId, slot: u64, fx: &mut Fx<'_>) {
+    fn on_fetch(&mut self, from: NodeId, slot: u64, fx: &mut NodeEffects<'_>) {
         for (&slot, &entry) in self.replica.log.range(slot..).take(MAX_FETCH_ENTRIES) {
             fx.send(from, Message::Chosen { slot, entry });
         }
@@ -310,7 +323,7 @@ impl Proposer {
 
     // Rejections and timeouts.
 
-    fn on_nack(&mut self, ballot: Ballot, promised: Ballot, fx: &mut Fx<'_>) {
+    fn on_nack(&mut self, ballot: Ballot, promised: Ballot, fx: &mut NodeEffects<'_>) {
         self.highest = self.highest.max(promised);
         let is_active = matches!(self.phase, Phase::Preparing | Phase::Leading);
         if is_active && self.ballot == ballot {
@@ -319,7 +332,7 @@ impl Proposer {
         }
     }
 
-    fn on_phase_timeout(&mut self, fx: &mut Fx<'_>) {
+    fn on_phase_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         match self.phase {
             Phase::Preparing => {
                 fx.note(Note::TimedOut { ballot: self.ballot });
@@ -337,7 +350,7 @@ impl Proposer {
         }
     }
 
-    fn back_off(&mut self, fx: &mut Fx<'_>) {
+    fn back_off(&mut self, fx: &mut NodeEffects<'_>) {
         self.phase = Phase::Waiting;
         fx.cancel_timer(Timer::Phase);
         let backoff =
@@ -348,7 +361,7 @@ impl Proposer {
         }
     }
 
-    fn retry(&mut self, fx: &mut Fx<'_>) {
+    fn retry(&mut self, fx: &mut NodeEffects<'_>) {
         if self.leader(fx) == fx.id() {
             self.begin_ballot(fx);
         } else {
@@ -361,7 +374,7 @@ impl Proposer {
     }
 }
 
-fn other_proposers(fx: &Fx<'_>) -> impl Iterator<Item = NodeId> + use<> {
+fn other_proposers(fx: &NodeEffects<'_>) -> impl Iterator<Item = NodeId> + use<> {
     let own_id = fx.id();
     fx.params().proposers().filter(move |&proposer| proposer != own_id)
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
-use super::{Fx, Rule, Stable, WorkQueueNode};
+use super::{NodeEffects, Rule, Stable, WorkQueueNode};
 
 /// A message in the queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -48,7 +48,7 @@ pub struct Broker {
 }
 
 impl Broker {
-    pub(super) fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
         let Stable::Broker(items, next) = stable else { return Self::default() };
         fx.note(Note::Restored { count: items.len() as u64 });
@@ -61,7 +61,7 @@ impl Broker {
         broker
     }
 
-    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Publish { stamp, value } } => {
                 if self.check_duplicate(stamp, fx) {
@@ -91,7 +91,7 @@ impl Broker {
     }
 
     /// Returns whether the ID was seen within the deduplication window, recording it if not.
-    fn check_duplicate(&mut self, stamp: RecordId, fx: &mut Fx<'_>) -> bool {
+    fn check_duplicate(&mut self, stamp: RecordId, fx: &mut NodeEffects<'_>) -> bool {
         let window_us = fx.params().duplicates_us;
         if window_us == 0 {
             return false;
@@ -111,14 +111,14 @@ impl Broker {
 
     /// Persists the queue. With `idle_us` set, an unforced write waits for the broker to go idle, which never
     /// happens under steady load.
-    fn persist(&self, force: bool, fx: &mut Fx<'_>) {
+    fn persist(&self, force: bool, fx: &mut NodeEffects<'_>) {
         match fx.params().idle_us {
             idle_us if !force && idle_us > 0 => fx.set_timer(Timer::Idle, idle_us),
             _ => fx.persist(self.stable(), force),
         }
     }
 
-    fn on_consume(&mut self, worker: NodeId, connection: u32, fx: &mut Fx<'_>) {
+    fn on_consume(&mut self, worker: NodeId, connection: u32, fx: &mut NodeEffects<'_>) {
         let is_open = self.channels.get(&worker).is_some_and(|channel| channel.connection == connection);
         if !is_open && self.newest.get(&worker).is_some_and(|newest| connection <= *newest) {
             return fx.send(worker, Message::Close { connection });
@@ -133,7 +133,7 @@ impl Broker {
     }
 
     /// Closes a worker's connection and requeues its messages, dropping those over the delivery limit.
-    fn close_channel(&mut self, worker: NodeId, fx: &mut Fx<'_>) {
+    fn close_channel(&mut self, worker: NodeId, fx: &mut NodeEffects<'_>) {
         let Some(channel) = self.channels.remove(&worker) else { return };
         fx.cancel_timer(Timer::Session(worker));
         let limit = fx.params().delivery_limit;
@@ -155,7 +155,7 @@ impl Broker {
     }
 
     /// Delivers ready messages, oldest first, each to the least loaded worker.
-    fn deliver(&mut self, fx: &mut Fx<'_>) {
+    fn deliver(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let is_ready =
             |position: &u64| self.channels.values().all(|channel| !channel.unacked.contains(position));
@@ -179,7 +179,7 @@ impl Broker {
         }
     }
 
-    fn on_ack(&mut self, worker: NodeId, position: u64, stamp: RecordId, fx: &mut Fx<'_>) {
+    fn on_ack(&mut self, worker: NodeId, position: u64, stamp: RecordId, fx: &mut NodeEffects<'_>) {
         let Some(channel) = self.channels.get_mut(&worker).filter(|it| it.unacked.contains(&position)) else {
             return;
         };
@@ -193,7 +193,7 @@ impl Broker {
         }
     }
 
-    fn retransmit(&self, fx: &mut Fx<'_>) {
+    fn retransmit(&self, fx: &mut NodeEffects<'_>) {
         for (&worker, channel) in &self.channels {
             for &position in &channel.unacked {
                 if let Some(&QueuedMessage { stamp, value, deliveries }) = self.items.get(&position) {

@@ -51,7 +51,7 @@ impl History<MultiPaxosNode> for MultiPaxosHistory {
     }
 }
 
-struct LogView<'a> {
+struct MultiPaxosDiagramSource<'a> {
     world: World<'a>,
     history: &'a MultiPaxosHistory,
     lang: Lang,
@@ -63,7 +63,11 @@ pub(super) fn draw(world: World<'_>, history: &MultiPaxosHistory, diagram: &mut 
     let evidence = diagram.violation("agreement").into_iter().flat_map(|(_, evidence)| evidence);
     let violated_slot =
         evidence.filter(|(key, _)| *key == "instance").find_map(|(_, slot)| slot.parse().ok());
-    diagram::draw(&world, &LogView { world, history, lang: diagram.lang(), violated_slot }, diagram);
+    diagram::draw(
+        &world,
+        &MultiPaxosDiagramSource { world, history, lang: diagram.lang(), violated_slot },
+        diagram,
+    );
 }
 
 /// Returns the entries that a proposer or learner knows to be chosen, from disk if it is down.
@@ -86,7 +90,7 @@ fn vote_chip(vote: Vote) -> Chip {
     Chip::new(format_entry(&vote.entry), ballot_tint(vote.ballot))
 }
 
-impl LogView<'_> {
+impl MultiPaxosDiagramSource<'_> {
     fn chip(&self, slot: u64, vote: Vote) -> Chip {
         match self.violated_slot == Some(slot) {
             true => vote_chip(vote).with_state(ChipState::Lost),
@@ -95,7 +99,7 @@ impl LogView<'_> {
     }
 }
 
-impl DiagramSource for LogView<'_> {
+impl DiagramSource for MultiPaxosDiagramSource<'_> {
     fn headline(&self) -> (String, String, Tint) {
         let caption = strings::ONE_INSTANCE_PER_SLOT.get(self.lang).to_owned();
         if let Some(slot) = self.violated_slot {

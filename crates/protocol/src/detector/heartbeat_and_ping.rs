@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 
 use super::message::{Message, PeerStatus, Timer};
 use super::note::Note;
-use super::{DetectionMethod, Fx, Member, Rule};
+use super::{DetectionMethod, Member, NodeEffects, Rule};
 
 /// The maximum factor by which false suspicions can increase the timeout.
 const MAX_TIMEOUT_FACTOR: u32 = 4;
@@ -19,7 +19,7 @@ impl Member {
 
     // Heartbeats.
 
-    pub(super) fn send_heartbeats(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn send_heartbeats(&mut self, fx: &mut NodeEffects<'_>) {
         for peer in self.peer_ids() {
             self.send(peer, Message::Heartbeat { life: self.generation }, fx);
         }
@@ -27,11 +27,11 @@ impl Member {
     }
 
     /// Starts the silence timer of every peer, giving each a full timeout after boot.
-    pub(super) fn start_silence_timers(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn start_silence_timers(&mut self, fx: &mut NodeEffects<'_>) {
         self.peer_ids().into_iter().for_each(|peer| self.reset_silence_timer(peer, fx));
     }
 
-    fn reset_silence_timer(&self, id: NodeId, fx: &mut Fx<'_>) {
+    fn reset_silence_timer(&self, id: NodeId, fx: &mut NodeEffects<'_>) {
         let timeout_us = fx.params().timeout_us;
         let mistakes = self.peers.get(&id).map_or(0, |peer| peer.mistakes);
         let increments = if fx.params().is_enabled(Rule::LearnTimeout) {
@@ -42,7 +42,7 @@ impl Member {
         fx.set_timer(Timer::Silence(id), timeout_us + timeout_us / 2 * u64::from(increments));
     }
 
-    pub(super) fn on_heartbeat(&mut self, from: NodeId, generation: u32, fx: &mut Fx<'_>) {
+    pub(super) fn on_heartbeat(&mut self, from: NodeId, generation: u32, fx: &mut NodeEffects<'_>) {
         self.record_generation(from, generation, fx);
         let Some(peer) = self.peers.get_mut(&from) else { return };
         let (was_trusted, mistakes) = (peer.status == PeerStatus::Trusted, peer.mistakes);
@@ -57,7 +57,7 @@ impl Member {
         }
     }
 
-    pub(super) fn on_phi_tick(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_phi_tick(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         fx.set_timer(Timer::Look, params.tick_us);
         for (_, peer) in &mut self.peers {
@@ -70,7 +70,7 @@ impl Member {
 
     // Pings.
 
-    pub(super) fn ping_all(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn ping_all(&mut self, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         self.round += 1;
         let number = self.round;
@@ -93,7 +93,7 @@ impl Member {
     }
 
     /// Handles an acknowledgement, ignoring those from earlier rounds.
-    pub(super) fn on_ack(&mut self, from: NodeId, number: u64, fx: &mut Fx<'_>) {
+    pub(super) fn on_ack(&mut self, from: NodeId, number: u64, fx: &mut NodeEffects<'_>) {
         let Some(peer) = self.peers.get_mut(&from).filter(|peer| peer.awaiting_ack && number == self.round)
         else {
             return;
@@ -103,7 +103,7 @@ impl Member {
     }
 
     /// Counts every outstanding ping as missed.
-    pub(super) fn on_ack_timeout(&mut self, fx: &mut Fx<'_>) {
+    pub(super) fn on_ack_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         for id in self.peer_ids() {
             if std::mem::take(&mut self.peers.entry(id).or_default().awaiting_ack) {
                 self.record_ping_result(id, false, fx);
@@ -111,7 +111,7 @@ impl Member {
         }
     }
 
-    fn record_ping_result(&mut self, id: NodeId, acked: bool, fx: &mut Fx<'_>) {
+    fn record_ping_result(&mut self, id: NodeId, acked: bool, fx: &mut NodeEffects<'_>) {
         let params = fx.params();
         let Some(peer) = self.peers.get_mut(&id) else { return };
         peer.checks = (peer.checks << 1 | u16::from(!acked)) & ((1 << PING_WINDOW) - 1);

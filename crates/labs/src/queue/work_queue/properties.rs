@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::RecordId;
-use faultscope_protocol::queue::jobs::{BROKER, Message, Note, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, WorkQueueNode};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
 use super::strings::setting;

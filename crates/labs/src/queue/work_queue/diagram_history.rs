@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::queue::RecordId;
-use faultscope_protocol::queue::jobs::{Message, Note, Rule, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{Message, Note, Rule, WorkQueueNode};
 use faultscope_sim::{History, StepKind};
 
 use super::{Step, World, queued_messages};

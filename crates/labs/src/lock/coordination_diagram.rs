@@ -5,13 +5,13 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Widgets, font,
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::coordination::{
     Client, ClientOperation, Message, OpResult, Role, Server, SessionId, State, Znode,
 };
-use faultscope_protocol::lock::Owner;
+use faultscope_protocol::lock::LockAttemptId;
 use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 use faultscope_sim::{ArmedTimer, Node};
 use serde_json::Value;
@@ -53,7 +53,7 @@ pub(crate) fn queue<'a>(state: &'a State, root: &str) -> Vec<QueuedZnode<'a>> {
         let znode = state.znodes.get(&path)?;
         let owner = match znode.owner {
             Some(session) => state.sessions.get(&session)?.client,
-            None => Owner::parse(&znode.data)?.client,
+            None => LockAttemptId::parse(&znode.data)?.client,
         };
         Some(QueuedZnode { path, owner, znode })
     };
@@ -213,7 +213,7 @@ impl Ensemble<'_> {
 }
 
 /// Draws an arched arrow that rises by at most `max_rise` pixels. Longer arrows rise higher, so that they nest.
-fn draw_watch(widgets: &mut Widgets<'_>, from: Point, to: Point, max_rise: f64, tint: Tint) {
+fn draw_watch(widgets: &mut WidgetPainter<'_>, from: Point, to: Point, max_rise: f64, tint: Tint) {
     let distance = from.distance(to);
     let lift = Point::new(0.0, -(max_rise * 4.0 / 3.0).min(48.0) * (distance + 60.0) / (distance + 160.0));
     let tip_base = to + Point::new(0.0, -5.0);

@@ -1,4 +1,4 @@
-//! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::jobs`].
+//! The RabbitMQ-style work queue variants, which run [`faultscope_protocol::queue::work_queue`].
 
 mod diagram;
 mod diagram_history;
@@ -20,7 +20,7 @@ use faultscope_framework::lab::schema::{
     Setting, Settings, disabled_rules_setting, engine, engine_settings, preset,
 };
 use faultscope_framework::lab::{Assumptions, ClusterSpec, Correctness, SettingConstraint, merge_fields};
-use faultscope_protocol::queue::jobs::{
+use faultscope_protocol::queue::work_queue::{
     BROKER, Command, Message, Params, QueuedMessage, Rule, Stable, WORKER, WorkQueueNode,
 };
 use faultscope_sim::{

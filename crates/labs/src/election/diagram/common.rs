@@ -1,13 +1,13 @@
-//! What the pictures of all algorithms share: colours, the leader's crown and timeout bars.
+//! Drawing helpers shared by all algorithms: colours, the leader's crown and timeout bars.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, Widgets};
+use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, WidgetPainter};
 use faultscope_scene::{ColorToken, Rect, Style};
 
 use crate::election::state::{leader_view, participants};
 use crate::election::{Node, World};
-use crate::lock::ensemble::time_left;
+use crate::lock::coordination_diagram::time_left;
 
 /// Returns a participant's own colour. The highest ids, which lead most often, get the most distinct ones.
 pub(super) fn own_tint(world: World<'_>, id: NodeId) -> Tint {
@@ -30,7 +30,7 @@ pub(super) fn style(world: World<'_>, diagram: &Diagram<'_>, node: Node<'_>, sha
 }
 
 /// Draws the participants as plain discs, for when there are too many to show in detail.
-pub(super) fn draw_crowd(
+pub(super) fn draw_as_discs(
     world: World<'_>,
     diagram: &mut Diagram<'_>,
     rect: Rect,
@@ -41,7 +41,7 @@ pub(super) fn draw_crowd(
 }
 
 /// Draws the largest crown that fits if the node considers itself leader.
-pub(super) fn draw_crown(widgets: &mut Widgets<'_>, rect: Rect, style: &NodeStyle) {
+pub(super) fn draw_crown(widgets: &mut WidgetPainter<'_>, rect: Rect, style: &NodeStyle) {
     const OUTLINE: [(f64, f64); 7] =
         [(0.1, 1.0), (0.0, 0.2), (0.28, 0.55), (0.5, 0.0), (0.72, 0.55), (1.0, 0.2), (0.9, 1.0)];
     if style.outline == Outline::Thick && rect.height >= 6.0 {

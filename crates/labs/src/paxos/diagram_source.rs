@@ -13,7 +13,7 @@ use super::diagram_history::PaxosHistory;
 use super::state::durable_slots;
 use super::{Node, World, strings};
 
-struct InstanceView<'a> {
+struct PaxosDiagramSource<'a> {
     world: World<'a>,
     history: &'a PaxosHistory,
     lang: Lang,
@@ -23,14 +23,14 @@ struct InstanceView<'a> {
 
 pub(super) fn draw(world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
     let is_violated = diagram.violation("agreement").or(diagram.violation("learned-is-chosen")).is_some();
-    diagram::draw(&world, &InstanceView { world, history, lang: diagram.lang(), is_violated }, diagram);
+    diagram::draw(&world, &PaxosDiagramSource { world, history, lang: diagram.lang(), is_violated }, diagram);
 }
 
 fn vote_chip(vote: Vote) -> Chip {
     Chip::new(vote.value.to_string(), ballot_tint(vote.ballot))
 }
 
-impl InstanceView<'_> {
+impl PaxosDiagramSource<'_> {
     fn slot(&self, id: NodeId) -> Option<&InstanceState> {
         durable_slots(self.world.node(id)?)?.get(&self.history.instance())
     }
@@ -63,7 +63,7 @@ fn wrong_chip(value: u32) -> Chip {
     Chip::new(value.to_string(), Tint::Danger).with_state(ChipState::Lost)
 }
 
-impl DiagramSource for InstanceView<'_> {
+impl DiagramSource for PaxosDiagramSource<'_> {
     fn headline(&self) -> (String, String, Tint) {
         let instance =
             strings::INSTANCE.fill(self.lang, &[("instance", &self.history.instance().to_string())]);

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
-use super::{Fx, Rule, Stable, WorkQueueNode, broker_id};
+use super::{NodeEffects, Rule, Stable, WorkQueueNode, broker_id};
 
 /// A worker's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -25,14 +25,14 @@ pub struct Worker {
 }
 
 impl Worker {
-    pub(super) fn boot(stable: &Stable, fx: &mut Fx<'_>) -> Self {
+    pub(super) fn boot(stable: &Stable, fx: &mut NodeEffects<'_>) -> Self {
         let connection = if let Stable::Worker(connection) = stable { *connection } else { 0 };
         let mut worker = Self { connection, ..Self::default() };
         worker.connect(fx);
         worker
     }
 
-    fn connect(&mut self, fx: &mut Fx<'_>) {
+    fn connect(&mut self, fx: &mut NodeEffects<'_>) {
         self.connection += 1;
         self.held.clear();
         self.done = PersistentSet::default();
@@ -41,12 +41,12 @@ impl Worker {
         self.send_heartbeat(fx);
     }
 
-    fn send_heartbeat(&self, fx: &mut Fx<'_>) {
+    fn send_heartbeat(&self, fx: &mut NodeEffects<'_>) {
         fx.send(broker_id(fx), Message::Consume { connection: self.connection });
         fx.set_timer(Timer::Heartbeat, fx.params().heartbeat_us);
     }
 
-    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { body: Message::Deliver { place: position, stamp, value, times }, .. } => {
                 if self.done.contains(&(position, stamp, times)) {
@@ -69,7 +69,7 @@ impl Worker {
         }
     }
 
-    fn on_processed(&mut self, fx: &mut Fx<'_>) {
+    fn on_processed(&mut self, fx: &mut NodeEffects<'_>) {
         let Some((position, stamp, value, times)) = self.held.pop_front() else { return };
         if value > 0 && value == fx.params().poison {
             // Model a crash and restart by dropping the connection and all prefetched messages.

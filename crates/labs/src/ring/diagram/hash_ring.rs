@@ -4,7 +4,7 @@ use std::f64::consts::TAU;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::{Chip, Diagram, DialArc, Tint, font};
+use faultscope_framework::lab::diagram::{Chip, Diagram, HashRingArc, Tint, font};
 use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
 
 use super::cluster::{Cluster, KeyLookup, fill, tint};
@@ -108,13 +108,13 @@ impl RingGeometry {
             let owner = cluster.serving(arc.before, arc.after);
             let is_pending = cluster.is_down(owner);
             let tint = if is_pending { Tint::Neutral } else { tint(owner) };
-            DialArc { start: arc.start, sweep: arc.sweep, tint, is_pending }
+            HashRingArc { start: arc.start, sweep: arc.sweep, tint, is_pending }
         };
-        let mut drawn: Vec<DialArc> = arcs.iter().map(serving).collect();
+        let mut drawn: Vec<HashRingArc> = arcs.iter().map(serving).collect();
         let mut heads = Vec::new();
         for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) > self.radius - 1.0) {
             // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
-            let is_own = |arc: &&mut DialArc| {
+            let is_own = |arc: &&mut HashRingArc| {
                 disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
             };
             let (rim, head) = (self.turns(places.diameter / 2.0), self.turns(1.5 * self.width));
@@ -124,7 +124,7 @@ impl RingGeometry {
                 heads.push((arc.start + arc.sweep - self.turns(2.0), head, arc.tint));
             }
         }
-        widgets.dial(self.center, self.radius, self.width as f32, &drawn);
+        widgets.hash_ring(self.center, self.radius, self.width as f32, &drawn);
         for (base, length, tint) in heads {
             let [from, tip] = [base, base + length].map(|turn| self.center.polar(self.radius, turn));
             let size = self.width as f32;
@@ -133,9 +133,9 @@ impl RingGeometry {
         if !cluster.is_switched() {
             let moving = arcs.iter().filter(|arc| arc.before != arc.after);
             let pending =
-                |arc: &ArcOwners| DialArc { tint: tint(arc.after), is_pending: true, ..serving(arc) };
-            let pending: Vec<DialArc> = moving.map(pending).collect();
-            widgets.dial(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
+                |arc: &ArcOwners| HashRingArc { tint: tint(arc.after), is_pending: true, ..serving(arc) };
+            let pending: Vec<HashRingArc> = moving.map(pending).collect();
+            widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
         }
         // A server that is not on the ring is tied to its position.
         for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) < self.radius - 1.0) {
@@ -292,13 +292,13 @@ impl RingGeometry {
 }
 
 /// Writes a server's status beside its disc, preferably towards the centre.
-fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: RingGeometry, server: NodeId) {
+fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeometry, server: NodeId) {
     let Some(disc) = diagram.placement(server).map(|placement| placement.bounds) else { return };
     let Some((text, color)) = status_remark(cluster.world, cluster.history, server, diagram.lang()) else {
         return;
     };
     let (width, height) = (font::BODY.width_of(&text), 14.0);
-    let inwards = dial.center - disc.center();
+    let inwards = geometry.center - disc.center();
     let across = Point::new(((disc.width + width) / 2.0 + 3.0).copysign(inwards.x), 0.0);
     let down = Point::new(0.0, ((disc.height + height) / 2.0 + 2.0).copysign(inwards.y));
     let offsets = if inwards.x.abs() > inwards.y.abs() {
@@ -308,7 +308,7 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: RingGeome
     };
     let mut places =
         offsets.into_iter().map(|offset| Rect::from_center(disc.center() + offset, width, height));
-    if let Some(rect) = places.find(|rect| dial.bounds.contains_rect(*rect) && diagram.is_free(*rect)) {
+    if let Some(rect) = places.find(|rect| geometry.bounds.contains_rect(*rect) && diagram.is_free(*rect)) {
         diagram.widgets(server).text(rect, &text, font::BODY.middle(), color);
     }
 }
@@ -316,37 +316,38 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, dial: RingGeome
 /// Draws the ring with all nodes in `bounds`.
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
     let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
-    let dial = RingGeometry::new(bounds, has_names);
-    let on_ring = NodePositions::on_ring(cluster, dial.center, dial.radius);
+    let geometry = RingGeometry::new(bounds, has_names);
+    let on_ring = NodePositions::on_ring(cluster, geometry.center, geometry.radius);
     let is_on_ring = on_ring.is_some();
-    let places = on_ring.unwrap_or_else(|| NodePositions::inside(cluster, dial.center, dial.inner_radius()));
-    places.draw(cluster, diagram, dial.center);
-    dial.draw_arcs(cluster, diagram, &places);
+    let places =
+        on_ring.unwrap_or_else(|| NodePositions::inside(cluster, geometry.center, geometry.inner_radius()));
+    places.draw(cluster, diagram, geometry.center);
+    geometry.draw_arcs(cluster, diagram, &places);
     if has_names {
         // Placing chips in ring order keeps them where they are when owners change.
         let mut keys: Vec<&KeyOwners> = cluster.table.keys.iter().collect();
         sort_by_key(&mut keys, |key| key.rank);
         for key in keys {
-            dial.draw_named_key(diagram, key.direction, &cluster.chip(key));
+            geometry.draw_named_key(diagram, key.direction, &cluster.chip(key));
         }
     } else {
-        dial.draw_dots(diagram, cluster.table, &|key| cluster.has_arrived(key));
+        geometry.draw_dots(diagram, cluster.table, &|key| cluster.has_arrived(key));
     }
     if let Some(lookup) = cluster.lookup.as_ref().filter(|lookup| !has_names || lookup.key.is_none()) {
         let direction = Point::default().polar(1.0, cluster.ownership.turn(lookup.position));
-        dial.draw_named_key(diagram, direction, &lookup.chip());
+        geometry.draw_named_key(diagram, direction, &lookup.chip());
     }
     for disc in &places.discs {
-        draw_status(cluster, diagram, dial, disc.server);
+        draw_status(cluster, diagram, geometry, disc.server);
     }
     if let Some(lookup) = &cluster.lookup {
-        dial.draw_lookup(cluster, diagram, lookup, &places);
+        geometry.draw_lookup(cluster, diagram, lookup, &places);
     }
     if is_on_ring {
-        dial.draw_handover(cluster, diagram);
+        geometry.draw_handover(cluster, diagram);
     } else {
-        if dial.radius >= 120.0 {
-            dial.draw_arc_labels(cluster, diagram);
+        if geometry.radius >= 120.0 {
+            geometry.draw_arc_labels(cluster, diagram);
         }
         if cluster.is_changing() {
             RingGeometry::draw_flows(diagram, cluster.table, &places);

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::super::log::RecordId;
 use super::message::{Command, Message, Reply, Timer};
-use super::{Fx, Rule, WorkQueueNode, broker_id};
+use super::{NodeEffects, Rule, WorkQueueNode, broker_id};
 
 /// A publisher's state, none of which is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -15,7 +15,7 @@ pub struct Publisher {
 }
 
 impl Publisher {
-    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut Fx<'_>) {
+    pub(super) fn handle(&mut self, input: Input<WorkQueueNode>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body: Command::Publish { value, count } } => {
                 let stamps = (0..count).map(|index| (RecordId { op, index }, value + index));
@@ -40,7 +40,7 @@ impl Publisher {
         }
     }
 
-    fn publish(&self, from: usize, fx: &mut Fx<'_>) {
+    fn publish(&self, from: usize, fx: &mut NodeEffects<'_>) {
         for &(stamp, value) in &self.unconfirmed[from..] {
             fx.send(broker_id(fx), Message::Publish { stamp, value });
         }

@@ -5,10 +5,10 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, Widgets, font,
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::queue::jobs::{Message, Stable, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{Message, Stable, WorkQueueNode};
 use faultscope_scene::{ColorToken, Icon, Rect};
 
 use super::diagram_history::WorkQueueHistory;
@@ -118,7 +118,7 @@ fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram
 }
 
 /// Draws the queue with its front on the right, and below each delivered message the worker that holds it.
-fn draw_queue(node: Node<'_>, widgets: &mut Widgets<'_>, mut rect: Rect, lang: Lang) {
+fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, lang: Lang) {
     let Some(items) = queued_messages(node) else { return };
     let channels = match node.machine() {
         Some(WorkQueueNode::Broker(broker)) => broker.channels.iter().collect(),

@@ -123,7 +123,7 @@ pub enum WorkQueueNode {
     Publisher(Publisher),
 }
 
-type Fx<'a> = Effects<'a, WorkQueueNode>;
+type NodeEffects<'a> = Effects<'a, WorkQueueNode>;
 
 impl Protocol for WorkQueueNode {
     type Message = Message;
@@ -134,7 +134,7 @@ impl Protocol for WorkQueueNode {
     type Params = Params;
     type Stable = Stable;
 
-    fn boot(stable: Stable, fx: &mut Fx<'_>) -> Self {
+    fn boot(stable: Stable, fx: &mut NodeEffects<'_>) -> Self {
         match fx.node_config().role {
             _ if fx.id().is_client() => Self::Publisher(Publisher::default()),
             WORKER => Self::Worker(Worker::boot(&stable, fx)),
@@ -142,7 +142,7 @@ impl Protocol for WorkQueueNode {
         }
     }
 
-    fn handle(&mut self, input: Input<Self>, fx: &mut Fx<'_>) {
+    fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match self {
             Self::Broker(broker) => broker.handle(input, fx),
             Self::Worker(worker) => worker.handle(input, fx),
@@ -151,6 +151,6 @@ impl Protocol for WorkQueueNode {
     }
 }
 
-fn broker_id(fx: &Fx<'_>) -> NodeId {
+fn broker_id(fx: &NodeEffects<'_>) -> NodeId {
     fx.node_config().servers.first().copied().unwrap_or(NodeId::server(1))
 }

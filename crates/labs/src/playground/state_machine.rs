@@ -11,18 +11,18 @@ use super::server::Server;
 
 /// A node of the playground.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(super) enum Playground {
+pub(super) enum PlaygroundNode {
     Server(Server),
     Client(Client),
 }
 
-impl Playground {
+impl PlaygroundNode {
     pub(super) const fn server(&self) -> Option<&Server> {
         if let Self::Server(server) = self { Some(server) } else { None }
     }
 }
 
-impl Protocol for Playground {
+impl Protocol for PlaygroundNode {
     type Message = Message;
     type Timer = Timer;
     type Command = Request;

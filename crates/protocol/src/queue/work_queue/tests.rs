@@ -6,7 +6,7 @@ use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
 
 /// The broker n1, workers n2 and n3, and a publisher c1.
-type Table = test_cluster::TestCluster<WorkQueueNode, ProcessedCounts>;
+type Cluster = test_cluster::TestCluster<WorkQueueNode, ProcessedCounts>;
 
 /// The number of times each value was processed.
 #[derive(Default)]
@@ -20,8 +20,8 @@ impl TestOracle<WorkQueueNode> for ProcessedCounts {
     }
 }
 
-fn new_cluster(params: Params) -> Table {
-    let mut cluster = Table::new(params, &[(1, BROKER), (2, WORKER)], 1);
+fn new_cluster(params: Params) -> Cluster {
+    let mut cluster = Cluster::new(params, &[(1, BROKER), (2, WORKER)], 1);
     cluster.settle();
     cluster
 }
@@ -72,7 +72,7 @@ fn worker_holds_each_copy_of_a_record() {
     cluster.fire(n(1), Timer::Session(n(3)));
     cluster.command(c(1), Command::Publish { value: 1, count: 1 });
     cluster.settle();
-    let held = |cluster: &Table| match cluster.node(n(2)) {
+    let held = |cluster: &Cluster| match cluster.node(n(2)) {
         WorkQueueNode::Worker(worker) => worker.held.iter().copied().collect::<Vec<_>>(),
         _ => panic!("n2 should be a worker"),
     };
@@ -87,7 +87,7 @@ fn worker_holds_each_copy_of_a_record() {
 #[test]
 fn restart_forgets_ids_of_processed_messages() {
     let mut cluster = new_cluster(Params { duplicates_us: 120_000_000, ..Params::default() });
-    let seen_ids = |cluster: &Table| match cluster.node(n(1)) {
+    let seen_ids = |cluster: &Cluster| match cluster.node(n(1)) {
         WorkQueueNode::Broker(broker) => broker.seen_ids.len(),
         _ => panic!("n1 should be the broker"),
     };
@@ -106,7 +106,7 @@ fn restart_forgets_ids_of_processed_messages() {
 fn unconfirmed_writes_wait_until_idle() {
     let mut cluster =
         new_cluster(Params { idle_us: 200_000, without: without_rule(Rule::Confirm), ..Params::default() });
-    let remaining = |cluster: &mut Table| {
+    let remaining = |cluster: &mut Cluster| {
         cluster.crash(n(1));
         cluster.restart(n(1));
         match cluster.node(n(1)) {
