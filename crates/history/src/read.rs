@@ -17,36 +17,47 @@ const BATCH_ENTRIES: usize = 256;
 const EXCERPT_CHARS: usize = 40;
 
 /// A reason why a text cannot be checked.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: {kind}")]
 pub struct ReadError {
     /// The line, counted from 1.
     pub line: u64,
-    /// What is wrong.
+    /// The cause.
     pub kind: ReadErrorKind,
 }
 
 /// The kinds of [`ReadError`]. Strings are short excerpts of the input.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadErrorKind {
     /// There is no client operation. The line is meaningless.
+    #[error("no client operations")]
     Empty,
     /// The text is not valid EDN or JSON.
+    #[error("invalid EDN or JSON: {0}")]
     Syntax(String),
     /// The entry or list that starts on this line is never closed.
+    #[error("unclosed entry or list")]
     Unclosed,
     /// The entry or line is not an operation.
+    #[error("not an operation: {0}")]
     NotAnOperation(String),
     /// This field is missing or has an impossible value.
+    #[error("missing or invalid field `{0}`")]
     Field(&'static str),
     /// This function is not one of a register or a key-value store.
+    #[error("unsupported function {0}")]
     Unsupported(String),
     /// This value has the wrong shape for its function or for the rest of the history.
+    #[error("unexpected value {0}")]
     Value(String),
     /// A process completes an operation that it has not invoked.
+    #[error("completion without an invocation")]
     NotInvoked,
     /// A process invokes an operation while its operation on this line is open.
+    #[error("the process's operation on line {0} is still open")]
     StillOpen(u64),
     /// A completion differs in function, key or argument from its invocation on this line.
+    #[error("the completion does not match its invocation on line {0}")]
     Mismatch(u64),
 }
 
@@ -156,8 +167,8 @@ impl Cursor<'_> {
 
 enum Format {
     Edn,
-    Json(json::Commands),
-    Log(log::Lines),
+    Json(json::CommandParser),
+    Log(log::LogParser),
 }
 
 /// A history that is being read.
@@ -181,11 +192,13 @@ impl<'a> Reader<'a> {
         cursor.skip(usize::from(open_list.is_some()));
         cursor.skip_blanks();
         let format = match cursor.rest.strip_prefix('{') {
-            Some(fields) if fields.trim_start().starts_with('"') => Format::Json(json::Commands::default()),
+            Some(fields) if fields.trim_start().starts_with('"') => {
+                Format::Json(json::CommandParser::default())
+            }
             _ if cursor.rest.starts_with(['{', '#', ']', ')']) => Format::Edn,
             _ => {
                 (cursor, open_list) = (Cursor { rest: text, line: 1 }, None);
-                Format::Log(log::Lines::new(text))
+                Format::Log(log::LogParser::new(text))
             }
         };
         Self { cursor, format, open_list, entries: Vec::new() }

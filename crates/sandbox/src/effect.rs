@@ -53,7 +53,8 @@ impl Effect {
 }
 
 /// The reason why a process stopped.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]
+#[error("{kind}")]
 pub struct Failure {
     /// The cause.
     pub kind: FailureKind,

@@ -26,7 +26,8 @@ pub async fn load() -> Result<(), LoadError> {
 }
 
 /// A WebAssembly trap. The instance must be rewound before it is used again.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error("the WebAssembly module trapped")]
 pub(crate) struct Trap;
 
 macro_rules! exports {

@@ -146,22 +146,29 @@ pub enum Precondition {
 }
 
 /// The reason an operation failed. A failed operation changes no znode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 pub enum OpError {
     /// The znode, or the parent of one being created, does not exist.
+    #[error("the znode does not exist")]
     NoNode,
     /// The znode already exists.
+    #[error("the znode already exists")]
     NodeExists,
     /// The znode has children.
+    #[error("the znode has children")]
     NotEmpty,
     /// The znode's version does not match.
+    #[error("the version does not match")]
     BadVersion,
     /// The requesting session does not own the znode.
+    #[error("the session does not own the znode")]
     NotOwner,
     /// The parent is ephemeral and cannot have children.
+    #[error("an ephemeral znode cannot have children")]
     NoChildrenForEphemerals,
     /// The path does not start with `/`, ends with `/`, or has an empty segment.
+    #[error("the path is invalid")]
     BadPath,
 }
 
