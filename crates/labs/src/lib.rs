@@ -1,8 +1,8 @@
 //! The labs, one module each, and their catalogue.
 //!
-//! This is the only crate that combines protocols, simulation and rendering, but it contains no protocol
-//! logic, node drawing or file I/O itself. The web app and the CLI reach runs through the catalogue and
-//! [`Session`], where each lab is type-erased behind [`Variant`], so they never name a protocol.
+//! This is the only crate that combines protocols, simulation and rendering, but it contains no node drawing
+//! or file I/O, and no protocol logic except the playground's. The web app and the CLI reach runs through the
+//! catalogue and [`Session`], where each lab is type-erased behind [`Variant`], so they never name a protocol.
 //!
 //! [`Session`]: faultscope_framework::run::session::Session
 //! [`Variant`]: faultscope_framework::lab::Variant
@@ -31,3 +31,8 @@ mod testing;
 pub use catalogue::{ChunkLoadError, LAB_SUMMARIES, LabSummary, bench, lab, open, open_spec};
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::{LABS, all_labs};
+
+/// Simulations run 10 to 20% faster with this allocator than with glibc's.
+#[cfg(test)]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -32,6 +32,10 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_labs::LABS;
 
+/// Simulations run 10 to 20% faster with this allocator than with glibc's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     harness::run(&[
         controls::CHECKS,

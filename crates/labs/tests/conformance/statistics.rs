@@ -61,12 +61,12 @@ fn pending_intervals(events: &[Value]) -> Vec<PendingInterval> {
     let at_us = |event: &Value| event["at_us"].as_u64().expect("every event should have a time");
     let commands = events.iter().enumerate().filter(|(_, event)| str_field(event, "kind") == "command");
     let intervals = commands.map(|(index, event)| {
-        let rest = || events[index + 1..].iter();
-        let reply = rest().find(|later| str_field(later, "kind") == "reply" && later["op"] == event["op"]);
-        let crash =
-            rest().find(|later| str_field(later, "kind") == "crash" && later["node"] == event["node"]);
-        let until_us = reply.into_iter().chain(crash).map(at_us).min();
-        PendingInterval { from_us: at_us(event), until_us }
+        let end = events[index + 1..].iter().find(|later| match str_field(later, "kind") {
+            "reply" => later["op"] == event["op"],
+            "crash" => later["node"] == event["node"],
+            _ => false,
+        });
+        PendingInterval { from_us: at_us(event), until_us: end.map(at_us) }
     });
     intervals.collect()
 }
@@ -114,10 +114,11 @@ fn first_replies(events: &[Value]) -> impl Iterator<Item = &Value> {
 }
 
 fn check_latencies(statistics: &Statistics, events: &[Value], spec: &RunSpec) {
-    let find_command =
-        |op: &Value| events.iter().find(|event| str_field(event, "kind") == "command" && event["op"] == *op);
+    let commands = events.iter().filter(|event| str_field(event, "kind") == "command");
+    let submitted_us: BTreeMap<_, _> =
+        commands.map(|event| (event["op"].as_u64(), event["at_us"].as_u64())).collect();
     let mut latencies: Vec<u64> = first_replies(events)
-        .filter_map(|event| Some(event["at_us"].as_u64()? - find_command(&event["op"])?["at_us"].as_u64()?))
+        .filter_map(|event| Some(event["at_us"].as_u64()? - (*submitted_us.get(&event["op"].as_u64())?)?))
         .collect();
     latencies.sort_unstable();
     for percent in [50, 99] {
