@@ -11,12 +11,12 @@ use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Result, bail, ensure};
-use faultscope_devserver::{Config, Encoding, Server, compress_brotli, find_program};
+use faultscope_devserver::{Config, Encoding, Server, find_program};
 use fs_err as fs;
 use serde_json::Value;
 
 use crate::console;
-use crate::{chromium, workspace};
+use crate::{brotli, chromium, workspace};
 
 /// Lighthouse runs per page. The median performance is reported.
 const RUNS: usize = 5;
@@ -73,7 +73,7 @@ fn read_compressed(file: &Path) -> io::Result<Vec<u8>> {
     if let Some(content) = cache().get(file) {
         return Ok(content.clone());
     }
-    let content = compress_brotli(&fs::read(file)?)?;
+    let content = brotli::compress(file).map_err(io::Error::other)?;
     cache().insert(file.to_owned(), content.clone());
     Ok(content)
 }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
+use std::path::Path;
 
 use anyhow::{Result, bail, ensure};
 use flate2::Compression;
@@ -14,7 +15,7 @@ use fs_err as fs;
 use crate::dist::single_file;
 use crate::postprocess::html;
 use crate::site::APP_NAME;
-use crate::{chunks, workspace};
+use crate::{brotli, chunks, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
@@ -67,7 +68,7 @@ pub(crate) fn run() -> Result<()> {
     for file in workspace::list_files(&dist)? {
         let name = file.to_string_lossy().replace('\\', "/");
         if FileKind::from_name(&name) != FileKind::SingleFile {
-            rows.push((name, measure(&fs::read(dist.join(file))?)?));
+            rows.push((name, measure(&dist.join(file))?));
         }
     }
     let rows_of_kind =
@@ -138,11 +139,12 @@ fn format_embed_budget(script: usize, poster: usize) -> String {
     )
 }
 
-fn measure(content: &[u8]) -> Result<Sizes> {
+fn measure(file: &Path) -> Result<Sizes> {
+    let content = fs::read(file)?;
     let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
-    gzip.write_all(content)?;
+    gzip.write_all(&content)?;
     let gzip = gzip.finish()?.len();
-    let brotli = faultscope_devserver::compress_brotli(content)?.len();
+    let brotli = brotli::compress(file)?.len();
     Ok(Sizes { raw: content.len(), gzip, brotli })
 }
 
@@ -178,7 +180,10 @@ mod tests {
 
     #[test]
     fn compression_is_measured() {
-        let sizes = measure("the same words ".repeat(1000).as_bytes()).unwrap();
+        let file = std::env::temp_dir().join(format!("faultscope-sizes-{}.txt", std::process::id()));
+        fs::write(&file, "the same words ".repeat(1000)).unwrap();
+        let sizes = measure(&file).unwrap();
+        fs::remove_file(file).unwrap();
         assert_eq!(sizes.raw, 15_000);
         assert!((20..200).contains(&sizes.gzip), "{sizes:?}");
         assert!((10..sizes.gzip).contains(&sizes.brotli), "{sizes:?}");

@@ -1,9 +1,7 @@
 //! A static file server and Chromium lookup, shared by `cargo xtask` and the browser tests.
 
-mod compression;
 mod executables;
 mod server;
 
-pub use compression::compress_brotli;
 pub use executables::{find_chromium, find_program};
 pub use server::{Config, Encoding, RELOAD_PATH, Server};

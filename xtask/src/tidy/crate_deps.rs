@@ -52,6 +52,7 @@ const RULES: &[CrateRule] = &[
         folder: "tests/browser/",
         allowed: &["core", "devserver", "framework", "labs", "scene", "sim"],
     },
+    CrateRule { folder: "xtask/compress/", allowed: &[] },
     CrateRule { folder: "xtask/devserver/", allowed: &[] },
     CrateRule { folder: "xtask/wasm-tool/", allowed: &[] },
     CrateRule { folder: "xtask/", allowed: &["devserver", "i18n", "npm"] },
