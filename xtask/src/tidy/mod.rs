@@ -116,7 +116,7 @@ mod tests {
             ),
             ("crates/framework/src/lab/mod.rs", "//! Labs.\nuse crate::render::diagram;\n"),
             ("crates/labs/src/catalogue.rs", "//! The list.\n"),
-            ("crates/labs/src/paxos/mod.rs", "//! Paxos.\nconst NAME: Text = Text::new(\"one\", \"\");\n"),
+            ("crates/labs/src/paxos/mod.rs", "//! Paxos.\nconst NAME: &str = \"一\";\n"),
             ("crates/sim/src/lib.rs", concat!("//! Sim.\nuse crate::paxos;\nfn f() { to", "do!() }\n")),
         ];
         for (path, text) in fixtures {
@@ -132,7 +132,7 @@ mod tests {
         let expected = [
             ("crates/framework/src/lab/mod.rs", 2), // import from a higher layer
             ("crates/labs/src/paxos/mod.rs", 1),    // lab not in the catalogue
-            ("crates/labs/src/paxos/mod.rs", 2),    // missing translation
+            ("crates/labs/src/paxos/mod.rs", 2),    // translation in Rust code
             ("crates/protocol/src/raft.rs", 1),     // protocol without a lab
             ("crates/protocol/src/raft.rs", 2),     // system time in a protocol
             ("crates/scene/Cargo.toml", 2),         // forbidden crate dependency

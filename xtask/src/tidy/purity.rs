@@ -5,7 +5,14 @@ use super::Finding;
 use super::tokens::{Token, TokenKind, starts_with_pattern};
 use super::tree::SourceTree;
 
-const PURE_DIRS: [&str; 2] = ["crates/core/src/", "crates/protocol/src/"];
+/// The path prefixes of protocol code.
+const PURE_PATHS: [&str; 5] = [
+    "crates/core/src/",
+    "crates/protocol/src/",
+    "crates/labs/src/playground/client.rs",
+    "crates/labs/src/playground/server.rs",
+    "crates/labs/src/playground/state_machine.rs",
+];
 
 /// Identifiers that are forbidden in protocol code, each with a hint.
 const FORBIDDEN_NAMES: [(&str, &str); 11] = [
@@ -24,13 +31,13 @@ const FORBIDDEN_NAMES: [(&str, &str); 11] = [
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
-    PURE_DIRS.map(str::to_owned).into()
+    PURE_PATHS.map(str::to_owned).into()
 }
 
 /// Finds clocks, random number generators, floats, hash maps, threads and pointer-sized fields.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for file in PURE_DIRS.iter().flat_map(|dir| tree.rust_files_in(dir)) {
+    for file in PURE_PATHS.iter().flat_map(|path| tree.rust_files_in(path)) {
         let tokens = file.non_test_tokens();
         findings.extend(forbidden_names(file.path, tokens));
         findings.extend(pointer_width_fields(file.path, tokens));

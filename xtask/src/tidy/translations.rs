@@ -1,15 +1,14 @@
-//! Checks that all user-visible text exists in both English and Chinese, and that translations stay out
+//! Checks that lessons exist in both English and Chinese, and that translations stay out
 //! of Rust code.
 
 use super::Finding;
-use super::tokens::{Token, starts_with_pattern};
+use super::tokens::Token;
 use super::tree::SourceTree;
 
-/// Finds missing translations in Rust code and lesson files.
+/// Finds Chinese text in Rust code, and missing translations in lesson files.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
     for file in tree.rust_files_in("") {
-        findings.extend(check_code(file.path, file.non_test_tokens()));
         findings.extend(chinese_literals(file.path, file.non_test_tokens()));
     }
     // The examples show that an author's lesson needs only one language.
@@ -31,35 +30,6 @@ fn chinese_literals(path: &str, tokens: &[Token]) -> impl Iterator<Item = Findin
 
 fn is_han(ch: char) -> bool {
     matches!(ch, '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}')
-}
-
-/// Checks each `Text::new` call whose first argument is a literal.
-fn check_code(path: &str, tokens: &[Token]) -> Vec<Finding> {
-    let pattern = "Text : : new (";
-    let calls = (0..tokens.len()).filter(|index| starts_with_pattern(&tokens[*index..], pattern));
-    calls
-        .filter_map(|index| {
-            let args = &tokens[index + pattern.split(' ').count()..];
-            let comma = args.get(1).is_some_and(|token| token.is(","));
-            let english = args.first()?.as_string_literal()?;
-            let chinese = args.get(2).filter(|_| comma).and_then(Token::as_string_literal);
-            let error = translation_error(english, chinese)?;
-            Some(Finding::new(path, args[0].line, format!("Text::new(\"{english}\", ..): {error}")))
-        })
-        .collect()
-}
-
-/// Returns the problem with a translation pair, if any.
-fn translation_error(english: &str, chinese: Option<&str>) -> Option<&'static str> {
-    match chinese {
-        None => Some("the Chinese text must be a string literal"),
-        Some(_) if english.trim().is_empty() => Some("the English is empty"),
-        Some(chinese) if chinese.trim().is_empty() => Some("the Chinese is empty"),
-        Some(chinese) if chinese != english && !has_chinese(chinese) => {
-            Some("the translation must contain Chinese or, for a proper name, equal the English")
-        }
-        Some(_) => None,
-    }
 }
 
 /// Returns whether the text has a Chinese character or Chinese punctuation, such as a full-width colon.
@@ -118,36 +88,6 @@ mod tests {
 
     fn flagged_lines(path: &str, text: &str) -> Vec<usize> {
         check(&SourceTree::from_files(&[(path, text)])).iter().map(|finding| finding.line).collect()
-    }
-
-    #[test]
-    fn code_needs_both_languages() {
-        let flagged_lines = |path: &str, text: &str| -> Vec<usize> {
-            let tree = SourceTree::from_files(&[(path, text)]);
-            let findings = tree.rust_files_in("").flat_map(|file| check_code(path, file.non_test_tokens()));
-            findings.map(|finding| finding.line).collect()
-        };
-        for good in [
-            r#"Text::new("crash", "崩溃")"#,
-            r#"Text::new("Raft", "Raft")"#,
-            r#"Text::new("{time}: {node}", "{time}：{node}")"#,
-            r#"#[cfg(test)] mod tests { const WORD: Text = Text::new("made up", ""); }"#,
-            "Text::new(\n  \"crash\",\n  \"崩溃\",\n)",
-            "Text::new(english, chinese)",
-            "// Text::new(\"a\", \"b\")",
-        ] {
-            assert_eq!(flagged_lines("a.rs", good), [0; 0], "{good}");
-        }
-        for bad in [
-            r#"Text::new("crash", "")"#,
-            r#"Text::new("", "崩溃")"#,
-            r#"Text::new("crash", "crashed")"#,
-            r#"Text::new("crash")"#,
-            r#"Text::new("crash", word)"#,
-            r#"Text::new(" ", " ")"#,
-        ] {
-            assert_eq!(flagged_lines("a.rs", &format!("\n{bad}")), [2], "{bad}");
-        }
     }
 
     #[test]
