@@ -31,7 +31,7 @@ jobs:
           name="faultscope-$GITHUB_REF_NAME-$target"
           mkdir "$name"
           cp "target/release/faultscope$EXE" README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT "$name"
-          cargo xtask licenses faultscope-cli "$target" > "$name/third-party-licenses.txt"
+          cargo xtask licenses "$target" > "$name/third-party-licenses.txt"
           tar -czf "$name.tar.gz" "$name"
       - uses: actions/upload-artifact@v4
         with:

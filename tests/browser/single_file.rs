@@ -21,6 +21,11 @@ fn single_file_is_self_contained() {
     let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
     let mut page = open_single_file("");
     assert_eq!(page.eval("location.protocol"), "file:");
+    let notices = text_content(&mut page, "#licenses");
+    assert!(
+        notices.contains("\nyew 0.") && notices.contains("Bellard"),
+        "the licence notices are incomplete"
+    );
     page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
     assert_eq!(page.eval("document.querySelectorAll('.home .lab-card[data-lab]').length"), LABS.len());
     page.click(&format!(".lab-card[data-lab={}]", lab.id));

@@ -12,10 +12,9 @@ use anyhow::Result;
 use fs_err as fs;
 
 use crate::console;
-use crate::labs::Catalog;
-use crate::postprocess::playground;
+use crate::labs::GeneratedContent;
 use crate::site::{BuildMode, CompiledApp};
-use crate::{licenses, tools, workspace};
+use crate::{licenses, workspace};
 
 /// Builds the site and prints its location, or that of the single-file build.
 pub(crate) fn run(is_single_file: bool) -> Result<()> {
@@ -33,18 +32,18 @@ pub(crate) fn build() -> Result<()> {
     let app = console::with_progress("compiling the page", "3 to 4 min after a change", || {
         CompiledApp::compile(BuildMode::Release)
     })?;
-    let catalog =
-        console::with_progress("listing the labs with the CLI", "1 min after a change", Catalog::load)?;
+    let generated = console::with_progress(
+        "listing the labs with the CLI",
+        "1 min after a change",
+        GeneratedContent::load,
+    )?;
     console::with_progress("writing dist/", "1 min", || {
         build_and_replace(&workspace::dist(), |site| {
-            app.write_site(site, Some(&catalog))?;
+            app.write_site(site, Some(&generated))?;
             for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
                 fs::copy(workspace::root().join(name), site.join(name))?;
             }
-            Ok(fs::write(
-                site.join(licenses::FILE_NAME),
-                licenses::notices("faultscope", tools::WASM_TARGET)? + &playground::notices()?,
-            )?)
+            Ok(fs::write(site.join(licenses::FILE_NAME), licenses::site_notices()?)?)
         })
     })
 }

@@ -1,11 +1,13 @@
-//! Collects the licence notices of the third-party crates in a binary.
+//! Collects the licence notices of the third-party code in the site and the CLI.
 
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
+use faultscope_npm::{CODEMIRROR, QUICKJS};
 use fs_err as fs;
 
 use crate::console;
+use crate::tools::WASM_TARGET;
 use crate::workspace::{self, Package};
 
 /// The name of the notices file in the site.
@@ -13,8 +15,28 @@ pub(crate) const FILE_NAME: &str = "third-party-licenses.txt";
 
 const NOTICE_PREFIXES: [&str; 5] = ["LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE"];
 
+/// The package's licence file omits the code that its module is compiled from.
+const QUICKJS_COPYRIGHT: &str = "Includes QuickJS-ng, Copyright (c) Fabrice Bellard, Charlie Gordon, Ben Noordhuis and \
+    Saúl Ibarra Corretgé, and\nwasi-libc, Copyright (c) its contributors and Rich Felker et al., under the same terms.\n";
+
+/// Returns the notices for the site: its crates, the code editor and the JavaScript interpreter.
+pub(crate) fn site_notices() -> Result<String> {
+    let editor = npm_notice(&CODEMIRROR, "")?;
+    Ok(crate_notices("faultscope", WASM_TARGET)? + &editor + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
+}
+
+/// Returns the notices for the CLI on `target`: its crates and the JavaScript interpreter.
+pub(crate) fn cli_notices(target: &str) -> Result<String> {
+    Ok(crate_notices("faultscope-cli", target)? + &npm_notice(&QUICKJS, QUICKJS_COPYRIGHT)?)
+}
+
+fn npm_notice(package: &faultscope_npm::Package, remark: &str) -> Result<String> {
+    let text = fs::read_to_string(package.ensure_installed()?.join("LICENSE"))?;
+    Ok(format!("\n{}\n{} {}\n{remark}\n{}\n", "=".repeat(80), package.name, package.version, text.trim_end()))
+}
+
 /// Returns the notices of the crates that `package` links on `target`.
-pub(crate) fn notices(package: &str, target: &str) -> Result<String> {
+fn crate_notices(package: &str, target: &str) -> Result<String> {
     let mut tree = workspace::cargo();
     tree.args(["tree", "--package", package, "--target", target]);
     let linked = console::read_stdout(tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]))?;
@@ -59,11 +81,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn page_notices_cover_only_linked_third_party_crates() {
-        let text = notices("faultscope", crate::tools::WASM_TARGET).unwrap();
-        for expected in ["\nyew 0.", "\nserde 1.", "Permission is hereby granted", "Apache License"] {
+    fn site_notices_cover_only_included_third_party_code() {
+        let text = site_notices().unwrap();
+        for expected in [
+            "\nyew 0.",
+            "\nserde 1.",
+            "Permission is hereby granted",
+            "Apache License",
+            "Haverbeke",
+            "Bellard",
+        ] {
             assert!(text.contains(expected), "{expected}");
         }
         assert!(!text.contains("\nclap ") && !text.contains("faultscope-sim"));
+    }
+
+    #[test]
+    fn cli_notices_cover_the_embedded_interpreter() {
+        let text = cli_notices("x86_64-unknown-linux-gnu").unwrap();
+        assert!(text.contains("\nwasmi ") && text.contains("Bellard") && !text.contains("Haverbeke"));
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! No product code depends on this crate. It only runs other programs and reads the source tree.
 
+mod brotli;
 mod chromium;
 mod chunks;
 mod console;
@@ -62,10 +63,8 @@ enum Task {
     Audit,
     /// Check project-specific source rules
     Tidy,
-    /// Print the licence notices of a package's dependencies
+    /// Print the licence notices of the third-party code in the CLI
     Licenses {
-        /// A workspace package, such as faultscope-cli
-        package: String,
         /// A target triple, such as x86_64-unknown-linux-gnu
         target: String,
     },
@@ -84,9 +83,7 @@ fn main() -> ExitCode {
         Task::Animations => featured::write_animations(),
         Task::Audit => lighthouse::run(),
         Task::Tidy => tidy::run(&workspace::root()).map(|()| println!("tidy: no findings")),
-        Task::Licenses { package, target } => {
-            licenses::notices(&package, &target).map(|text| print!("{text}"))
-        }
+        Task::Licenses { target } => licenses::cli_notices(&target).map(|text| print!("{text}")),
         Task::Postprocess => postprocess::run(),
     };
     if let Err(error) = result {

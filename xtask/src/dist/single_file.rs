@@ -1,7 +1,7 @@
 //! The single-file build: one HTML file with every asset inlined and the WebAssembly module gzipped.
 //!
 //! Browsers block modules, requests and worker scripts on `file://` URLs, so it uses a classic script and
-//! creates the worker from inline text (`static/single.js`, `static/host.js`).
+//! creates the worker from inline text (`static/single-file-bootstrap.js`, `static/host.js`).
 
 use std::io::Write;
 use std::path::Path;
@@ -13,8 +13,8 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 
 use crate::labs::SEARCH_INDEX_FILE;
-use crate::postprocess::{csp, css, html, playground, script};
-use crate::workspace;
+use crate::postprocess::{csp, css, html, minify_js, playground};
+use crate::{licenses, workspace};
 
 /// The output file, written next to `index.html`.
 pub(crate) const FILE_NAME: &str = "faultscope.html";
@@ -57,27 +57,32 @@ fn strip_external_references(page: &str) -> String {
     html::remove_ranges(page, &ranges)
 }
 
-/// Returns script elements that hold the WebAssembly module, its glue code, the worker, the data files and the
-/// playground's interpreter and editor.
+/// Returns script elements that hold the licence notices, the WebAssembly module, its glue code, the worker, the
+/// data files and the playground's interpreter and editor.
 fn inline_assets(site: &Path, unsplit_dir: &Path) -> Result<String> {
     let glue = to_classic_script(&fs::read_to_string(unsplit_dir.join("faultscope-page.js"))?)?;
     let worker = fs::read_to_string(site.join("worker.js"))?;
     let wasm = fs::read(unsplit_dir.join("faultscope-page_bg.wasm"))?;
-    let bootstrap = fs::read_to_string(workspace::root().join("static").join("single.js"))?;
+    let bootstrap = fs::read_to_string(workspace::root().join("static").join("single-file-bootstrap.js"))?;
+    // This file is distributed on its own, so it carries every notice.
+    let notices =
+        fs::read_to_string(workspace::root().join("LICENSE-MIT"))? + "\n" + &licenses::site_notices()?;
     Ok(format!(
-        "<script type=\"text/plain\" id=\"worker\">{}</script>\n\
+        "<script type=\"text/plain\" id=\"licenses\">{}</script>\n\
+         <script type=\"text/plain\" id=\"worker\">{}</script>\n\
          <script type=\"application/json\" id=\"files\">{}</script>\n\
          <script type=\"application/octet-stream\" id=\"program\">{}</script>\n\
          <script type=\"application/octet-stream\" id=\"interpreter\">{}</script>\n\
          <script id=\"editor\">{}</script>\n\
          <script id=\"glue\">{}</script>\n<script>{}</script>\n",
-        check_inlinable("script", &script::minify(&worker))?,
+        check_inlinable("script", &notices)?,
+        check_inlinable("script", &minify_js::minify(&worker))?,
         data_files_json(site)?,
         BASE64.encode(&gzip_compress(&wasm)?),
         BASE64.encode(&gzip_compress(&fs::read(site.join(playground::INTERPRETER_FILE))?)?),
         check_inlinable("script", &fs::read_to_string(site.join(playground::EDITOR_SCRIPT_FILE))?)?,
         check_inlinable("script", &glue)?,
-        check_inlinable("script", &script::minify(&bootstrap))?,
+        check_inlinable("script", &minify_js::minify(&bootstrap))?,
     ))
 }
 

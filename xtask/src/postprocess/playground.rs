@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Result;
-use faultscope_npm::{CODEMIRROR, QUICKJS};
+use faultscope_npm::CODEMIRROR;
 use fs_err as fs;
 
 use crate::workspace;
@@ -27,23 +27,3 @@ pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
     fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], EDITOR_STYLE_FILE)?)?;
     Ok(fs::write(site.join(INTERPRETER_FILE), interpreter)?)
 }
-
-/// Returns the licence notices of the interpreter and the editor.
-pub(crate) fn notices() -> Result<String> {
-    let mut out = String::new();
-    for (package, remark) in [(&CODEMIRROR, ""), (&QUICKJS, QUICKJS_COPYRIGHT)] {
-        let text = fs::read_to_string(package.ensure_installed()?.join("LICENSE"))?;
-        out += &format!(
-            "\n{}\n{} {}\n{remark}\n{}\n",
-            "=".repeat(80),
-            package.name,
-            package.version,
-            text.trim_end()
-        );
-    }
-    Ok(out)
-}
-
-/// The package's licence file omits the code that its module is compiled from.
-const QUICKJS_COPYRIGHT: &str = "Includes QuickJS-ng, Copyright (c) Fabrice Bellard, Charlie Gordon, Ben Noordhuis and \
-    Saúl Ibarra Corretgé, and\nwasi-libc, Copyright (c) its contributors and Rich Felker et al., under the same terms.\n";
