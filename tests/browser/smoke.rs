@@ -16,7 +16,7 @@ checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab
 
 const DEVICES: [View; 2] = [View::DESKTOP, View::PHONE];
 
-/// Needs only the page itself, so it also passes on the output of `trunk build`.
+/// Also runs on the output of `trunk build`, so it covers the generated files that the playground needs.
 /// `FAULTSCOPE_ORIGIN` selects a running server, such as `trunk serve`.
 fn site_opens_and_plays() {
     let mut page = match env::var("FAULTSCOPE_ORIGIN") {
@@ -31,6 +31,10 @@ fn site_opens_and_plays() {
     page.key("Space");
     page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.step) > {step}"));
     assert_ne!(diagram_svg(&mut page), diagram);
+
+    page.eval("location.hash = 'playground:echo'");
+    wait_for_lab(&mut page, "playground");
+    page.wait_for("document.querySelector('.CodeMirror')");
     page.finish();
 }
 

@@ -17,7 +17,7 @@ use fs_err as fs;
 use sha2::{Digest, Sha256};
 
 use crate::console;
-use crate::postprocess::script;
+use crate::postprocess::minify_js;
 use crate::site::APP_NAME;
 use crate::workspace;
 
@@ -100,7 +100,7 @@ pub(crate) fn bundle(
         entries.push(format!("{chunk}: {}", serde_json::to_string(&pairs)?));
     }
     let loader = fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?;
-    let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), script::minify(&loader));
+    let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), minify_js::minify(&loader));
     install_loader(site, LOADER_MODULE, &loader)?;
     import_names::replace_hashes(site)
 }
@@ -148,7 +148,7 @@ pub(crate) fn preload_links(script: &str) -> Result<String> {
 /// Adds the stub loader to unsplit wasm-bindgen output.
 pub(crate) fn install_stub_loader(folder: &Path) -> Result<()> {
     let code = fs::read_to_string(workspace::root().join("static").join("chunk-loader-stub.js"))?;
-    install_loader(folder, PLACEHOLDER_MODULE, &script::minify(&code))
+    install_loader(folder, PLACEHOLDER_MODULE, &minify_js::minify(&code))
 }
 
 /// Strips custom sections, exports the function table, and replaces the script's import of `module` with

@@ -28,7 +28,7 @@ pub(crate) struct Cli(PathBuf);
 
 /// The site content that the CLI generates.
 #[derive(PartialEq)]
-pub(crate) struct Catalog {
+pub(crate) struct GeneratedContent {
     /// The labs with built-in protocols.
     pub(crate) labs: Vec<Lab>,
     pub(crate) search_index: String,
@@ -151,7 +151,7 @@ impl Cli {
     }
 }
 
-impl Catalog {
+impl GeneratedContent {
     /// Builds the CLI and queries it.
     pub(crate) fn load() -> Result<Self> {
         let cli = Cli::build()?;

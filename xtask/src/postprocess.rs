@@ -15,9 +15,9 @@ pub(crate) mod css;
 mod embed;
 mod glossary;
 pub(crate) mod html;
+pub(crate) mod minify_js;
 pub(crate) mod offline;
 pub(crate) mod playground;
-pub(crate) mod script;
 pub(crate) mod shell;
 mod static_page;
 pub(crate) mod text;
@@ -31,7 +31,7 @@ use anyhow::{Context, Result};
 use flate2::Crc;
 use fs_err as fs;
 
-use crate::labs::{Catalog, SEARCH_INDEX_FILE};
+use crate::labs::{GeneratedContent, SEARCH_INDEX_FILE};
 use crate::site::{APP_NAME, BuildMode};
 use crate::{chunks, workspace};
 
@@ -44,24 +44,30 @@ pub(crate) fn run() -> Result<()> {
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
     let page = fs::read_to_string(site.join("index.html"))?;
-    finish_site(&site, &page, mode, None)?;
-    Ok(())
+    let generated = GeneratedContent::load()?;
+    finish_site(&site, &page, mode, Some(&generated))?;
+    generated.write_posters(&site)
 }
 
 /// Runs every post-processing step and writes `index.html`.
 ///
 /// Development builds are not cached for offline use, since that would hide changes.
-pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Option<&Catalog>) -> Result<()> {
+pub(crate) fn finish_site(
+    site: &Path,
+    page: &str,
+    mode: BuildMode,
+    generated: Option<&GeneratedContent>,
+) -> Result<()> {
     write_lessons(&workspace::root(), site)?;
     let mut page = shell::with_featured_runs(&minify_inline_scripts(&css::bundle(site, page)?))?;
     let links = chunks::preload_links(&fs::read_to_string(site.join(format!("{APP_NAME}.js")))?)?;
     page = page.replacen("</head>", &format!("{links}</head>"), 1);
     for name in ["worker.js", "fault-scope.js"] {
         let path = site.join(name);
-        let minified = script::minify(&fs::read_to_string(&path)?);
+        let minified = minify_js::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(Catalog { labs, search_index, interpreter, .. }) = catalog {
+    if let Some(GeneratedContent { labs, search_index, interpreter, .. }) = generated {
         playground::write(site, interpreter)?;
         page = shell::with_labs(&page, labs)?;
         embed::add_lab_titles(site, labs)?;
@@ -75,7 +81,7 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Opt
         );
     }
     page = version_asset_urls(site, page)?;
-    if let Some(Catalog { labs, .. }) = catalog {
+    if let Some(GeneratedContent { labs, .. }) = generated {
         course::write(site, labs)?;
         glossary::write(site, labs)?;
         tutorials::write(site, labs)?;
@@ -93,14 +99,14 @@ pub(crate) fn finish_site(site: &Path, page: &str, mode: BuildMode, catalog: Opt
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
 
-/// Applies [`script::minify`] to inline scripts, except the start-up module.
+/// Applies [`minify_js::minify`] to inline scripts, except the start-up module.
 fn minify_inline_scripts(page: &str) -> String {
     let mut out = String::with_capacity(page.len());
     let mut from = 0;
     for (tag, content) in html::inline_scripts(page) {
         if html::attribute(&page[tag], "type").is_none() {
             out.push_str(&page[from..content.start]);
-            out.push_str(&script::minify(&page[content.clone()]));
+            out.push_str(&minify_js::minify(&page[content.clone()]));
             from = content.end;
         }
     }

@@ -10,7 +10,7 @@ use faultscope_devserver::{Config, Server};
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 
 use crate::console::with_progress;
-use crate::labs::Catalog;
+use crate::labs::GeneratedContent;
 use crate::site::{BuildMode, CompiledApp};
 use crate::{dist, workspace};
 
@@ -43,27 +43,31 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
     let folder = workspace::root().join("target").join("site");
     let (_watcher, changes) = watch_sources().context("cannot watch the sources")?;
-    let publish = |app: &CompiledApp, catalog: Option<&Catalog>| {
-        dist::build_and_replace(&folder, |site| app.write_site(site, catalog))
+    let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
+        dist::build_and_replace(&folder, |site| app.write_site(site, generated))
     };
-    let build_page = |catalog: Option<&Catalog>| {
+    let build_page = |generated: Option<&GeneratedContent>| {
         with_progress("building the page", "4 min at first, seconds after a change", || {
             let app = CompiledApp::compile(mode)?;
-            publish(&app, catalog)?;
+            publish(&app, generated)?;
             Ok(app)
         })
     };
     // This needs a native build of the labs, so it runs while the page is already being served.
-    let build_extras = |app: &CompiledApp, published: &mut Option<Catalog>| {
-        with_progress("building the course, glossary, search index and posters", "3 min at first", || {
-            let catalog = Some(Catalog::load()?);
-            if catalog != *published {
-                publish(app, catalog.as_ref())?;
-                *published = catalog;
-                eprintln!("    reload the page to see them");
-            }
-            Ok(())
-        })
+    let build_extras = |app: &CompiledApp, published: &mut Option<GeneratedContent>| {
+        with_progress(
+            "building the course, glossary, search index, posters and playground",
+            "3 min at first",
+            || {
+                let generated = Some(GeneratedContent::load()?);
+                if generated != *published {
+                    publish(app, generated.as_ref())?;
+                    *published = generated;
+                    eprintln!("    reload the page to see them");
+                }
+                Ok(())
+            },
+        )
     };
 
     let mut app = Ok(build_page(None)?);
@@ -73,16 +77,16 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     if options.open {
         open_in_browser(&server.url());
     }
-    let mut catalog = None;
+    let mut generated = None;
     loop {
-        if let Err(error) = app.and_then(|app| build_extras(&app, &mut catalog)) {
+        if let Err(error) = app.and_then(|app| build_extras(&app, &mut generated)) {
             // Keep serving the last successful build.
             eprintln!("error: {error:#}");
         }
         changes.recv().context("the file watcher stopped")?;
         // Debounce: files are often saved in bursts.
         while changes.recv_timeout(DEBOUNCE).is_ok() {}
-        app = build_page(catalog.as_ref()).inspect(|_| server.notify_rebuilt());
+        app = build_page(generated.as_ref()).inspect(|_| server.notify_rebuilt());
     }
 }
 

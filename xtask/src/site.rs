@@ -13,7 +13,7 @@ use fs_err as fs;
 
 use crate::console;
 use crate::dist::single_file;
-use crate::labs::Catalog;
+use crate::labs::GeneratedContent;
 use crate::postprocess::{self, html};
 use crate::{chunks, tools, workspace};
 
@@ -57,8 +57,9 @@ impl CompiledApp {
         Ok(Self { mode, wasm: wasm?, wasm_tool })
     }
 
-    /// Writes the site into a directory. Without a catalogue it has no static pages, search index or posters.
-    pub(crate) fn write_site(&self, site: &Path, catalog: Option<&Catalog>) -> Result<()> {
+    /// Writes the site into a directory. Without generated content it has no static pages, search index, posters or
+    /// playground.
+    pub(crate) fn write_site(&self, site: &Path, generated: Option<&GeneratedContent>) -> Result<()> {
         fs::create_dir_all(site)?;
         let root = workspace::root();
         let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
@@ -71,15 +72,15 @@ impl CompiledApp {
                 page = page.replacen("</body>", &format!("<script>{reload}</script>\n</body>"), 1);
             }
         }
-        postprocess::finish_site(site, &page, self.mode, catalog)?;
+        postprocess::finish_site(site, &page, self.mode, generated)?;
         // The remaining files are written last so that the service worker does not cache them.
-        if self.mode == BuildMode::Release && catalog.is_some() {
+        if self.mode == BuildMode::Release && generated.is_some() {
             let unsplit_dir = site.with_extension("unsplit");
             self.write_unsplit(&unsplit_dir)?;
             single_file::write(site, &unsplit_dir)?;
             fs::remove_dir_all(unsplit_dir)?;
         }
-        catalog.map_or(Ok(()), |catalog| catalog.write_posters(site))
+        generated.map_or(Ok(()), |generated| generated.write_posters(site))
     }
 
     /// Writes the unsplit module and its script.

@@ -12,14 +12,14 @@ use crate::labs::{Bilingual, Lab, Term};
 const FILE_NAME: &str = "glossary.html";
 
 /// The definitions of one headword, each with the lab that gives it.
-type Senses<'a> = Vec<(&'a Lab, &'a Term)>;
+type TermDefinitions<'a> = Vec<(&'a Lab, &'a Term)>;
 
 pub(super) fn write(site: &Path, labs: &[Lab]) -> Result<()> {
     static_page::write(site, FILE_NAME, &render_body(labs)?)
 }
 
 fn render_body(labs: &[Lab]) -> Result<String> {
-    let mut by_initial: BTreeMap<char, BTreeMap<String, Senses<'_>>> = BTreeMap::new();
+    let mut by_initial: BTreeMap<char, BTreeMap<String, TermDefinitions<'_>>> = BTreeMap::new();
     for lab in labs {
         for term in &lab.terms {
             let key = term.name.en.to_lowercase().replace(['-', '–', ' '], "-");
@@ -41,7 +41,7 @@ fn render_body(labs: &[Lab]) -> Result<String> {
 }
 
 /// Renders a headword and its definitions, each under the name of its lab.
-fn render_term(key: &str, senses: &Senses<'_>) -> String {
+fn render_term(key: &str, senses: &TermDefinitions<'_>) -> String {
     let english = senses.first().map_or(key, |(_, term)| &term.name.en);
     let mut seen = BTreeSet::from([english]);
     let chinese = senses.iter().map(|(_, term)| term.name.zh.as_str()).filter(|name| seen.insert(name));

@@ -8,7 +8,7 @@ use data_encoding::BASE64;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use super::{playground, script};
+use super::{minify_js, playground};
 use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
@@ -41,7 +41,7 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
     }
     let version = encode_digest(&version.finalize());
     let path = site.join(FILE_NAME);
-    let worker = script::minify(&fs::read_to_string(&path)?);
+    let worker = minify_js::minify(&fs::read_to_string(&path)?);
     let manifest = serde_json::json!({ "version": version, "files": files, "optional": optional });
     Ok(fs::write(&path, format!("const site = {manifest};\n{worker}"))?)
 }

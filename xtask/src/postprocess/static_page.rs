@@ -7,7 +7,7 @@ use fs_err as fs;
 
 use super::csp::{Deployment, with_policy};
 use super::text::Labels;
-use super::{script, version_asset_urls};
+use super::{minify_js, version_asset_urls};
 use crate::workspace;
 
 /// The file stem and label id of each page in the navigation.
@@ -32,11 +32,11 @@ pub(super) fn write(site: &Path, name: &str, body: &str) -> Result<()> {
          <nav>{links}</nav><div class=\"toolbar\"><button type=\"button\" class=\"btn language\">{}</button>\
          <button type=\"button\" class=\"btn print\">{}</button></div></header>\n<main>\n{body}</main>\n\
          <script>{}</script>\n</body>\n</html>\n",
-        script::minify(&read_static("pre-paint.js")?),
+        minify_js::minify(&read_static("pre-paint.js")?),
         read_static("static-page.css")?,
         labels.get("other-language")?,
         labels.get("print")?,
-        script::minify(&read_static("static-page.js")?),
+        minify_js::minify(&read_static("static-page.js")?),
     );
     let page = with_policy(&version_asset_urls(site, page)?, Deployment::StaticHost);
     let path = site.join(name);
