@@ -50,8 +50,8 @@ const LARGEST_LAB_COUNT: usize = 2;
 type ChunkFragments = BTreeMap<String, Vec<String>>;
 
 /// Splits a module into `main.wasm` and fragments in the directory `fragments`.
-pub(crate) fn split(wasm_tool: &Path, wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
-    let output = console::read_stdout(Command::new(wasm_tool).arg("split").arg(wasm).arg(fragments))?;
+pub(crate) fn split(splitter: &Path, wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
+    let output = console::read_stdout(Command::new(splitter).arg("split").arg(wasm).arg(fragments))?;
     let fields = output.lines().map(|line| line.split(' ').map(str::to_owned));
     Ok(fields.filter_map(|mut fields| Some((fields.next()?, fields.collect()))).collect())
 }
@@ -59,7 +59,7 @@ pub(crate) fn split(wasm_tool: &Path, wasm: &Path, fragments: &Path) -> Result<C
 /// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
 /// already contain the main module.
 pub(crate) fn bundle(
-    wasm_tool: &Path,
+    splitter: &Path,
     chunk_fragments: &ChunkFragments,
     fragments: &Path,
     site: &Path,
@@ -86,7 +86,7 @@ pub(crate) fn bundle(
     fs::create_dir_all(&folder)?;
     let mut urls = BTreeMap::new();
     for (file, names) in &files {
-        let content = merge_fragments(wasm_tool, fragments, names)?;
+        let content = merge_fragments(splitter, fragments, names)?;
         let digest = Sha256::digest(&content);
         let url = format!("{CHUNK_DIR}/{file}-{}.wasm", &HEXLOWER.encode(&digest)[..8]);
         fs::write(site.join(&url), content)?;
@@ -209,9 +209,9 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
 }
 
 /// Merges the named fragments into one module.
-fn merge_fragments(wasm_tool: &Path, folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
+fn merge_fragments(splitter: &Path, folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
     let file = folder.join("joined");
-    console::run(Command::new(wasm_tool).arg("join").arg(folder).arg(&file).args(names))?;
+    console::run(Command::new(splitter).arg("join").arg(folder).arg(&file).args(names))?;
     Ok(fs::read(&file)?)
 }
 

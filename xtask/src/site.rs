@@ -15,7 +15,8 @@ use crate::console;
 use crate::dist::single_file;
 use crate::labs::GeneratedContent;
 use crate::postprocess::{self, html};
-use crate::{chunks, tools, workspace};
+use crate::tools::{self, WasmTools};
+use crate::{chunks, workspace};
 
 /// Name of the app's Cargo binary, and the stem of its output files.
 pub(crate) const APP_NAME: &str = "faultscope-page";
@@ -33,28 +34,28 @@ pub(crate) enum BuildMode {
     Development,
 }
 
-/// The app's linked WebAssembly module, and the tool that post-processes it.
+/// The app's linked WebAssembly module, and the tools that post-process it.
 pub(crate) struct CompiledApp {
     mode: BuildMode,
     wasm: PathBuf,
-    wasm_tool: PathBuf,
+    tools: WasmTools,
 }
 
 impl CompiledApp {
     /// Compiles the app and `xtask/wasm-tool` in parallel.
     pub(crate) fn compile(mode: BuildMode) -> Result<Self> {
         tools::ensure_wasm_target()?;
-        let wasm_tool = thread::spawn(tools::build_wasm_tool);
+        let tools = thread::spawn(move || tools::build_wasm_tools(mode == BuildMode::Release));
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", "faultscope", "--bin", APP_NAME, "--target", tools::WASM_TARGET]);
         let profile_args: &[&str] = match mode {
             // This profile optimises for size. Splitting needs symbol names and relocations.
             BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
-            BuildMode::Development => &[],
+            BuildMode::Development => &["--profile", "serve"],
         };
         let wasm = workspace::build_executable(&mut cargo, APP_NAME, profile_args);
-        let wasm_tool = wasm_tool.join().map_err(|_| anyhow!("building wasm-tool panicked"))??;
-        Ok(Self { mode, wasm: wasm?, wasm_tool })
+        let tools = tools.join().map_err(|_| anyhow!("building wasm-tool panicked"))??;
+        Ok(Self { mode, wasm: wasm?, tools })
     }
 
     /// Writes the site into a directory. Without generated content it has no static pages, search index, posters or
@@ -63,9 +64,9 @@ impl CompiledApp {
         fs::create_dir_all(site)?;
         let root = workspace::root();
         let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
-        match self.mode {
-            BuildMode::Release => self.write_chunked(site)?,
-            BuildMode::Development => {
+        match &self.tools.split {
+            Some(splitter) => self.write_chunked(splitter, site)?,
+            None => {
                 self.write_unsplit(site)?;
                 let reload =
                     format!("new EventSource('./{RELOAD_PATH}').onmessage = () => location.reload();");
@@ -90,16 +91,16 @@ impl CompiledApp {
     }
 
     /// Writes the main module, its script and the chunks.
-    fn write_chunked(&self, site: &Path) -> Result<()> {
+    fn write_chunked(&self, splitter: &Path, site: &Path) -> Result<()> {
         let fragment_dir = site.with_extension("fragments");
-        let chunk_fragments = chunks::split(&self.wasm_tool, &self.wasm, &fragment_dir)?;
+        let chunk_fragments = chunks::split(splitter, &self.wasm, &fragment_dir)?;
         self.run_bindgen(&fragment_dir.join("main.wasm"), site)?;
-        chunks::bundle(&self.wasm_tool, &chunk_fragments, &fragment_dir, site)?;
+        chunks::bundle(splitter, &chunk_fragments, &fragment_dir, site)?;
         Ok(fs::remove_dir_all(fragment_dir)?)
     }
 
     fn run_bindgen(&self, wasm: &Path, folder: &Path) -> Result<()> {
-        console::run(Command::new(&self.wasm_tool).arg("bindgen").args([wasm, folder]).arg(APP_NAME))
+        console::run(Command::new(&self.tools.bindgen).args([wasm, folder]).arg(APP_NAME))
     }
 }
 

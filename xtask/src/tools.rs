@@ -10,9 +10,21 @@ use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// Builds `xtask/wasm-tool` and returns the path of its executable.
-pub(crate) fn build_wasm_tool() -> Result<PathBuf> {
-    workspace::build_executable(wasm_tool_cargo("build")?.args(["--quiet", "--locked"]), "wasm-tool", &[])
+/// The executables of `xtask/wasm-tool`.
+pub(crate) struct WasmTools {
+    pub(crate) bindgen: PathBuf,
+    /// Absent unless requested.
+    pub(crate) split: Option<PathBuf>,
+}
+
+/// Builds the executables of `xtask/wasm-tool`.
+pub(crate) fn build_wasm_tools(with_split: bool) -> Result<WasmTools> {
+    let build = |name| {
+        let mut cargo = wasm_tool_cargo("build")?;
+        cargo.args(["--quiet", "--locked"]).args(with_split.then_some("--all-features"));
+        workspace::build_executable(&mut cargo, name, &[])
+    };
+    Ok(WasmTools { bindgen: build("bindgen")?, split: with_split.then(|| build("split")).transpose()? })
 }
 
 /// Returns a Cargo command for `xtask/wasm-tool` that builds in the tool cache.

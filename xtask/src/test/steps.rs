@@ -125,11 +125,16 @@ impl Step {
                 runner.run(&mut rustdoc).and(examples)
             }
             Self::WasmTool => {
-                // Unlike `cargo clippy`, this reuses the compiled dependencies.
-                let mut clippy = wasm_tool_cargo("rustc")?;
-                clippy.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
-                runner.run(clippy.args(["--locked", "--tests"]).args(DENY_WARNINGS))?;
-                runner.run_tests(wasm_tool_cargo("test")?.arg("--locked"))
+                const FLAGS: [&str; 2] = ["--locked", "--all-features"];
+                for binary in ["bindgen", "split"] {
+                    // Unlike `cargo clippy`, this reuses the compiled dependencies.
+                    let mut clippy = wasm_tool_cargo("rustc")?;
+                    clippy.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+                    runner.run(
+                        clippy.args(FLAGS).args(["--bin", binary, "--profile", "test"]).args(DENY_WARNINGS),
+                    )?;
+                }
+                runner.run_tests(wasm_tool_cargo("test")?.args(FLAGS))
             }
             Self::Browser => runner.run_tests(
                 browser_test_command()?

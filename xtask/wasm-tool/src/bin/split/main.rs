@@ -1,6 +1,5 @@
-//! Post-processes the page's WebAssembly module. `cargo xtask` runs these subcommands:
+//! Splits the page's WebAssembly module into chunks. `cargo xtask` runs these subcommands:
 //!
-//! - `bindgen MODULE DIR NAME` writes `NAME.js` and `NAME_bg.wasm`, like `wasm-bindgen --target web`.
 //! - `split MODULE DIR` writes `main.wasm` and the lazily loaded fragments. For each chunk it prints the
 //!   fragments that it needs, as `CHUNK FRAGMENT…`.
 //! - `join DIR FILE FRAGMENT…` merges fragments from that directory into one module.
@@ -11,27 +10,15 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail};
-use wasm_bindgen_cli_support::Bindgen;
 use wasm_split_cli_support::{Options, transform};
 
 fn main() -> Result<()> {
     let args: Vec<String> = std::env::args().skip(1).collect();
     match args.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
-        ["bindgen", module, folder, name] => bindgen(Path::new(module), Path::new(folder), name),
         ["split", module, folder] => split(Path::new(module), Path::new(folder)),
         ["join", folder, file, fragments @ ..] => join(Path::new(folder), file, fragments),
-        _ => bail!("usage: wasm-tool bindgen MODULE DIR NAME | split MODULE DIR | join DIR FILE FRAGMENT…"),
+        _ => bail!("expected the arguments `split MODULE DIR` or `join DIR FILE FRAGMENT…`"),
     }
-}
-
-fn bindgen(module: &Path, folder: &Path, name: &str) -> Result<()> {
-    Bindgen::new()
-        .input_path(module)
-        .web(true)?
-        .keep_lld_exports(true)
-        .omit_default_module_path(false)
-        .out_name(name)
-        .generate(folder)
 }
 
 fn split(module: &Path, folder: &Path) -> Result<()> {
