@@ -319,7 +319,7 @@ impl Generator {
         let scope = if self.model_scope.is_empty() { "None" } else { &self.model_scope };
         Ok(format!(
             "{}pub(crate) const LAB: faultscope_framework::lab::Lab = faultscope_framework::lab::Lab {{\n\
-             id: {:?}, family: faultscope_framework::lab::LabCategory::{family}, title: {title}, sentence: {description},\n\
+             id: {:?}, family: faultscope_framework::lab::LabFamily::{family}, title: {title}, sentence: {description},\n\
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\

@@ -13,7 +13,7 @@ use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun}
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::lab::{Lab, LabCategory};
+use faultscope_framework::lab::{Lab, LabFamily};
 use faultscope_framework::run::comparison::{self, ComparisonSpec};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::session::{Session, SessionEvent};
@@ -28,7 +28,7 @@ pub struct LabSummary {
     /// The id of the default variant.
     pub default_variant: &'static str,
     /// The family under which the lab is listed.
-    pub family: LabCategory,
+    pub family: LabFamily,
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence description.

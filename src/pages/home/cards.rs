@@ -1,7 +1,7 @@
 //! The lab catalogue: a card for each lab, ordered by family.
 
 use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::LabCategory;
+use faultscope_framework::lab::LabFamily;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
 use yew::prelude::*;
@@ -22,8 +22,8 @@ pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeCh
 }
 
 /// Groups labs by family, in family order, omitting empty families.
-fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabCategory, Vec<&'static LabSummary>)> {
-    let mut families: Vec<(LabCategory, Vec<&'static LabSummary>)> = Vec::new();
+fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabFamily, Vec<&'static LabSummary>)> {
+    let mut families: Vec<(LabFamily, Vec<&'static LabSummary>)> = Vec::new();
     for lab in labs {
         match families.iter_mut().find(|(family, _)| *family == lab.family) {
             Some((_, labs)) => labs.push(lab),

@@ -15,9 +15,7 @@ use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
 use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings};
-use crate::lab::{
-    Assumptions, ClusterSpec, Correctness, Lab, LabCategory, MessageKind, Variant, VariantInfo,
-};
+use crate::lab::{Assumptions, ClusterSpec, Correctness, Lab, LabFamily, MessageKind, Variant, VariantInfo};
 use crate::strings;
 
 type World<'a> = TypedWorld<'a, BenchNode>;
@@ -175,7 +173,7 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
 /// The large-cluster lab, used to benchmark diagram rendering. It is not in the catalogue.
 pub static LARGE_CLUSTER_LAB: Lab = Lab {
     id: "crowd",
-    family: LabCategory::Detect,
+    family: LabFamily::FailureDetection,
     title: strings::BENCHMARK_TITLE,
     sentence: strings::BENCHMARK_DESCRIPTION,
     problem: strings::BENCHMARK_PROBLEM,

@@ -44,37 +44,37 @@ use crate::strings;
 
 /// A group of related labs. Families are declared in home page order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum LabCategory {
+pub enum LabFamily {
     /// Consensus.
-    Agree,
+    Consensus,
     /// Coordination and mutual exclusion.
-    Coordinate,
+    Coordination,
     /// Atomic commit and transactions.
-    Commit,
+    Transactions,
     /// Data placement.
-    Place,
+    Placement,
     /// Replication.
-    Replicate,
+    Replication,
     /// Failure detection.
-    Detect,
+    FailureDetection,
     /// Fault-tolerant computation.
-    Compute,
+    Computation,
     /// Recovery after failures.
-    Recover,
+    Recovery,
 }
 
-impl LabCategory {
+impl LabFamily {
     /// Returns the family's title and the question that its labs address.
     pub const fn title_and_question(self) -> (LocalizedText, LocalizedText) {
         match self {
-            Self::Agree => (strings::FAMILY_AGREE, strings::FAMILY_AGREE_QUESTION),
-            Self::Coordinate => (strings::FAMILY_COORDINATE, strings::FAMILY_COORDINATE_QUESTION),
-            Self::Commit => (strings::FAMILY_COMMIT, strings::FAMILY_COMMIT_QUESTION),
-            Self::Place => (strings::FAMILY_PLACE, strings::FAMILY_PLACE_QUESTION),
-            Self::Replicate => (strings::FAMILY_REPLICATE, strings::FAMILY_REPLICATE_QUESTION),
-            Self::Detect => (strings::FAMILY_DETECT, strings::FAMILY_DETECT_QUESTION),
-            Self::Compute => (strings::FAMILY_COMPUTE, strings::FAMILY_COMPUTE_QUESTION),
-            Self::Recover => (strings::FAMILY_RECOVER, strings::FAMILY_RECOVER_QUESTION),
+            Self::Consensus => (strings::FAMILY_AGREE, strings::FAMILY_AGREE_QUESTION),
+            Self::Coordination => (strings::FAMILY_COORDINATE, strings::FAMILY_COORDINATE_QUESTION),
+            Self::Transactions => (strings::FAMILY_COMMIT, strings::FAMILY_COMMIT_QUESTION),
+            Self::Placement => (strings::FAMILY_PLACE, strings::FAMILY_PLACE_QUESTION),
+            Self::Replication => (strings::FAMILY_REPLICATE, strings::FAMILY_REPLICATE_QUESTION),
+            Self::FailureDetection => (strings::FAMILY_DETECT, strings::FAMILY_DETECT_QUESTION),
+            Self::Computation => (strings::FAMILY_COMPUTE, strings::FAMILY_COMPUTE_QUESTION),
+            Self::Recovery => (strings::FAMILY_RECOVER, strings::FAMILY_RECOVER_QUESTION),
         }
     }
 }
@@ -84,7 +84,7 @@ pub struct Lab {
     /// The id used in links, such as `raft`.
     pub id: &'static str,
     /// The family under which the lab is listed.
-    pub family: LabCategory,
+    pub family: LabFamily,
     /// The display name.
     pub title: LocalizedText,
     /// A one-sentence summary.
