@@ -130,11 +130,12 @@ fn rules_without_counterexample_have_a_reason() {
         let missing = ablation::stored_results(lab).filter(|ablation| ablation.counterexample.is_none());
         gaps.extend(missing.map(|ablation| format!("{} {} ", lab.id, ablation.rule)));
     }
-    assert_eq!(gaps.len(), 62, "the number of rules without a counterexample changed");
+    let count = gaps.len();
     let lines = include_str!("../rule_gaps.txt").lines();
     for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let index = gaps.iter().position(|gap| line.trim_end().starts_with(gap));
         gaps.remove(index.unwrap_or_else(|| panic!("stale, repeated or without a reason: {line}")));
     }
     assert!(gaps.is_empty(), "missing from rule_gaps.txt: {gaps:?}");
+    assert_eq!(count, 62, "update the number of gaps, if the change to rule_gaps.txt is intended");
 }
