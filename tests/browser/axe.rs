@@ -1,6 +1,6 @@
 //! Accessibility audits with axe-core: no page state may violate WCAG 2.2 A, AA or axe's best-practice rules.
 //!
-//! `FAULTSCOPE_AXE` must name the directory that contains axe. `cargo xtask test axe browser` downloads it
+//! `FAULTSCOPE_AXE` must name the directory that contains axe. `cargo xtask test browser` downloads it
 //! and sets the variable.
 
 use std::fs;
@@ -89,7 +89,7 @@ fn axe_source() -> &'static str {
     SCRIPT.get_or_init(|| {
         let folder = std::env::var_os("FAULTSCOPE_AXE").map(PathBuf::from);
         let folder =
-            folder.expect("FAULTSCOPE_AXE should name the axe directory; run `cargo xtask test axe browser`");
+            folder.expect("FAULTSCOPE_AXE should name the axe directory; run `cargo xtask test browser`");
         let file = folder.join("axe.min.js");
         fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
     })
@@ -102,7 +102,7 @@ fn run_axe(page: &mut Page) -> Vec<String> {
             runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
             resultTypes: ['violations'],
         }).then(({ violations }) => violations.flatMap(({ id, nodes }) => nodes.filter(node => !(
-            // The name of a lane is as high as its lane; the menu of lanes does the same at full size, as the rule allows.
+            // Lane names are exempt: the lanes menu offers the same actions at full size, which the rule allows.
             id === 'target-size' && document.querySelector(node.target[0])?.closest('.spacetime-view')
         )).map(node =>
             `${id}: ${node.target.join(' ')} ${node.html.slice(0, 160)} ${node.failureSummary.replace(/\\s+/g, ' ')}`)))",
@@ -116,6 +116,12 @@ fn views_at_width(width: u32) -> impl Iterator<Item = View> {
     let window = if width < 760 { View::PHONE } else { View { width, height: 900, ..View::DESKTOP } };
     let pairs = Theme::ALL.into_iter().zip(Language::ALL);
     pairs.map(move |(theme, language)| View { theme, language, ..window })
+}
+
+/// Returns one view per width, alternating theme and language. The exhaustive tier has both at each width.
+fn sample_views() -> impl Iterator<Item = View> {
+    let views = WIDTHS.into_iter().flat_map(views_at_width).zip([true, false, false, true, true, false]);
+    views.filter_map(|(view, is_sampled)| (is_sampled || is_exhaustive()).then_some(view))
 }
 
 #[track_caller]
@@ -193,7 +199,7 @@ fn labs_have_no_violations() {
 
 fn sheets_have_no_violations() {
     let mut violations = Vec::new();
-    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
+    for (view_index, view) in sample_views().enumerate() {
         let lab = LABS[view_index % LABS.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 40)), view);
         wait_for_lab(&mut audit.page, lab.id);
@@ -269,7 +275,7 @@ fn phone_tabs_have_no_violations() {
 
 fn lessons_have_no_violations() {
     let mut violations = Vec::new();
-    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
+    for (view_index, view) in sample_views().enumerate() {
         let labs: Vec<_> = LABS.iter().filter(|lab| !lab.lessons.is_empty()).collect();
         let lab = labs[view_index % labs.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);

@@ -8,7 +8,7 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
-use super::harness::{Page, View, checks, serve};
+use super::harness::{Page, View, checks, is_exhaustive, serve};
 use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
 
 checks![
@@ -202,9 +202,8 @@ fn animation_respects_reduced_motion() {
 }
 
 fn mermaid_parses_export_of_every_lesson() {
-    let folder = std::env::var_os("FAULTSCOPE_MERMAID").expect(
-        "FAULTSCOPE_MERMAID should name the Mermaid directory; run `cargo xtask test mermaid browser`",
-    );
+    let folder = std::env::var_os("FAULTSCOPE_MERMAID")
+        .expect("FAULTSCOPE_MERMAID should name the Mermaid directory; run `cargo xtask test browser`");
     let site = serve(folder.into());
     let mut page = Page::open_url(&site.origin(), &site.url(), View::DESKTOP);
     page.wait_for("typeof mermaid === 'object'");
@@ -215,30 +214,29 @@ fn mermaid_parses_export_of_every_lesson() {
         ));
         result.as_str().unwrap().to_owned()
     };
-    // Lessons share runs, so skip duplicates.
+    // Parsing is slow, so skip a diagram whose lines have all been parsed, apart from their numbers.
     let mut seen = std::collections::BTreeSet::new();
+    let mut parsed = Vec::new();
     for lab in LABS {
         let lessons = lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap().run);
-        let runs = lessons.chain([spec_at_step(lab, 0).parse().unwrap()]);
-        for run in runs {
+        for run in lessons.chain([spec_at_step(lab, 0).parse().unwrap()]) {
             let mut session = faultscope_labs::open_spec(&run).unwrap();
             session.play_ahead(3_000_000, 20_000);
             for lang in Lang::ALL {
                 let text =
                     capture_output(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
-                if !seen.insert(text.clone()) {
-                    continue;
+                let known = seen.len();
+                seen.extend(text.lines().map(|line| line.replace(|ch: char| ch.is_ascii_digit(), "")));
+                if seen.len() > known || is_exhaustive() {
+                    assert_eq!(diagram_type(&mut page, &text), "sequence", "{run}");
+                    parsed.push(text);
                 }
-                assert_eq!(diagram_type(&mut page, &text), "sequence", "{run}");
-                let malformed = text.replacen("->>", "-", 1);
-                assert!(
-                    text == malformed || diagram_type(&mut page, &malformed).starts_with("refused"),
-                    "{run}"
-                );
             }
         }
     }
-    assert!(seen.len() >= 2 * LABS.len());
+    let malformed = parsed.iter().find(|text| text.contains("->>")).unwrap().replacen("->>", "-", 1);
+    assert!(diagram_type(&mut page, &malformed).starts_with("refused"), "{malformed}");
+    assert!(parsed.len() >= 2 * LABS.len());
     page.finish();
 }
 

@@ -1,4 +1,4 @@
-//! End-to-end tests of the built site in a real browser: `cargo xtask test dist chromium browser`.
+//! End-to-end tests of the built site in a real browser: `cargo xtask test dist browser`.
 //!
 //! Each test opens a [`harness::Page`], simulates user input and ends with [`harness::Page::finish`], which
 //! fails on any console error, failed request or cross-origin request. Tests are never skipped: without a

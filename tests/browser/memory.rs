@@ -43,12 +43,10 @@ fn play_round(page: &mut Page) {
 
 fn memory_stays_bounded_in_long_run() {
     let mut page = load_at(LABS[0], 60, View::DESKTOP);
-    let mut samples = Vec::new();
-    for round in 0..=ROUNDS {
-        if round > 0 {
+    let mut sample_after = |rounds: usize| {
+        for _ in 0..rounds {
             play_round(&mut page);
         }
-        let hours = app_data(&mut page, "nowUs").parse::<f64>().unwrap() / 3.6e9;
         let steps = current_step(&mut page) as f64;
         let metrics = [
             wasm_bytes(&mut page),
@@ -56,17 +54,10 @@ fn memory_stays_bounded_in_long_run() {
             page.metric("JSEventListeners"),
             page.metric("Nodes"),
         ];
-        if round % 4 == 0 {
-            let [wasm, heap, listeners, nodes] = metrics;
-            println!(
-                "{hours:.2} h, {steps} steps: wasm {:.1} MB, JS heap {:.2} MB, {listeners} listeners, {nodes} nodes",
-                wasm / 1e6,
-                heap / 1e6
-            );
-        }
-        samples.push((steps, metrics));
-    }
-    let (first, last) = (&samples[1], &samples[ROUNDS]);
+        println!("wasm bytes, JS heap bytes, listeners and DOM nodes after {steps} steps: {metrics:?}");
+        (steps, metrics)
+    };
+    let (first, last) = (sample_after(1), sample_after(ROUNDS - 1));
     let steps = last.0 - first.0;
     assert!(steps > 2_000_000.0, "{steps} steps");
     let wasm = last.1[0];
