@@ -38,7 +38,7 @@ fn to_value(json: &Json) -> Value {
     }
 }
 
-/// CommandParser, each of which has one line for both its invocation and its completion.
+/// Parses commands, each of which has one line for both its invocation and its completion.
 #[derive(Default)]
 pub(super) struct CommandParser {
     /// Whether the first object was a command.
