@@ -197,7 +197,8 @@ impl Component for App {
                 })
             }
         };
-        // Yew matches unkeyed children from the end, so a varying number of them would remount the page.
+        // Yew matches unkeyed children from the end, so always render two: a varying number would remount the
+        // page.
         html! { <>{ page }{ dialog.unwrap_or_default() }</> }
     }
 

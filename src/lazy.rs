@@ -33,13 +33,13 @@ pub(crate) type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 pub(crate) trait RunLoader {
     /// Returns the id of the lab that a link needs, if it is not loaded yet.
     fn unloaded_lab(&self, link: &str) -> Option<String>;
-    /// Opens a link, using as much of it as can be parsed.
+    /// Opens a link leniently, ignoring any parts that cannot be parsed.
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
     /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.
     fn open_incrementally(&self, link: String) -> LocalBoxFuture<Option<SharedRun>>;
     /// Returns the intent that opens the run or history in a file or pasted text.
     fn read(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, SharedRunError>>;
-    /// Does the same, and checks that a run opens unchanged.
+    /// Reads the input like `read`, and also checks that a run opens with nothing omitted.
     fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, ImportFailure>>;
 }
 

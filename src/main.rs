@@ -25,7 +25,7 @@ fn main() {
         // The first render replaces the static shell in `index.html`.
         let root = document.get_element_by_id("app").or_else(|| document.body().map(Into::into));
         if let Some(root) = root {
-            // The first render blocks a phone for a while, so let the shell paint first.
+            // The first render blocks the main thread for a while on a phone, so let the shell paint first.
             spawn_local(async move {
                 host::wait_for_shell().await;
                 let props = app::AppProps { initial_run: app::load_initial_run().await };

@@ -150,7 +150,8 @@ pub(crate) fn from_event(event: &KeyboardEvent) -> Option<Shortcut> {
 }
 
 impl Shortcut {
-    /// Returns whether an operator may use the shortcut. The others would reveal or alter the hidden system.
+    /// Returns whether the shortcut works during an on-call exercise. The others would reveal or alter the
+    /// hidden system.
     pub(crate) const fn is_available_on_call(self) -> bool {
         matches!(
             self,

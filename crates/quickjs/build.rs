@@ -38,7 +38,8 @@ const EXPORTS: [&str; 23] = [
     "wasm_malloc",
 ];
 
-/// The fuel beyond the limit in which QuickJS can notice it and unwind. It checks every 10,000 calls and jumps.
+/// The extra fuel that lets QuickJS detect exhaustion and unwind before the module traps. QuickJS polls its
+/// interrupt handler only every 10,000 calls and jumps.
 const RESERVE_FUEL: i32 = 2_000_000;
 /// The base-2 logarithm of the bytes that a bulk memory operation handles per unit of fuel.
 const BULK_BYTES_LOG2: i32 = 6;
@@ -82,7 +83,7 @@ fn main() -> Result<()> {
 struct Globals {
     /// The remaining fuel, including the reserve.
     fuel: GlobalId,
-    /// The size of the memory as the module sees it. The real one never shrinks.
+    /// The memory size in pages that is reported to the module. The actual memory never shrinks.
     pages: GlobalId,
     scratch: GlobalId,
     /// The number of rejected promises without a handler.
@@ -146,7 +147,7 @@ impl Visitor<'_> for Sequences {
     }
 }
 
-/// Makes a function pay for its loops and bulk memory operations, and use the rewindable memory size.
+/// Rewrites a function to consume fuel in loops and bulk memory operations, and to use the rewindable memory size.
 fn instrument(function: &mut LocalFunction, Globals { fuel, pages, scratch, .. }: Globals, grow: FunctionId) {
     let mut sequences = Sequences::default();
     dfs_in_order(&mut sequences, function, function.entry_block());

@@ -41,7 +41,8 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         }
         allowed.contains(index)
     };
-    // The style sheet then hides the toolbar's button. An exercise keeps it, as it may allow only that repair.
+    // A direct control for healing hides the toolbar's *Heal* button, except in an exercise, where that button
+    // may be the only repair allowed.
     let has_heal = goal.is_none() && controls.iter().any(Control::is_heal);
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);

@@ -22,11 +22,11 @@ use crate::state::intent::{HistoryInput, Intent};
 use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
-/// The time for which work may block the page, in milliseconds.
+/// The longest time for which one slice of work blocks the page, in milliseconds.
 const SLICE_MS: f64 = 12.0;
 /// The size of the largest file accepted, in megabytes.
 const MAX_FILE_MB: u32 = 64;
-/// The number of keys offered besides the one shown.
+/// The maximum number of keys in the drop-down, not counting the one shown initially.
 const MAX_LISTED_KEYS: usize = 1_000;
 
 /// Properties of [`HistoryDialog`].
@@ -40,13 +40,13 @@ pub(crate) struct HistoryProps {
 
 /// The reason why there is no verdict.
 enum Failure {
-    Damaged(ReadError),
-    /// A message about the file as a whole, and the number that it quotes.
+    Malformed(ReadError),
+    /// An error message about the file, and the line number or size limit to substitute into it.
     File(LocalizedText, usize),
     Cancelled,
 }
 
-/// A dialog that checks its input.
+/// A modal dialog that checks a history for linearizability.
 #[component]
 pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     let (lang, dialog) = (props.lang, use_node_ref());
@@ -67,7 +67,7 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     });
     let (class, headline, sentences) = match &*result {
         None | Some(Err(Failure::Cancelled)) => ("pending", strings::HISTORY_CHECKING, Vec::new()),
-        Some(Err(Failure::Damaged(error))) => {
+        Some(Err(Failure::Malformed(error))) => {
             ("error", strings::HISTORY_CANNOT_CHECK, vec![describe_error(error, lang)])
         }
         Some(Err(Failure::File(text, number))) => {
@@ -97,7 +97,7 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
         let dialog = dialog.clone();
         Callback::from(move |_: MouseEvent| call_method(&dialog, "close"))
     };
-    // Keep keys from the shortcuts of the lab behind the dialog.
+    // Stop key presses from triggering the shortcuts of the lab behind the dialog.
     let onkeydown = Callback::from(|event: KeyboardEvent| event.stop_propagation());
     html! {
         <dialog ref={dialog} class="history" tabindex="-1" aria-labelledby="history-title" {onclose} {onkeydown}>
@@ -146,10 +146,11 @@ async fn check(input: HistoryInput, is_cancelled: &Cell<bool>) -> Result<Report,
     let (history, origin) = match input {
         HistoryInput::File(file) => (read_file(&file, is_cancelled).await?, Origin::File),
         HistoryInput::Run(run, id) => {
-            // The verdicts pane offers only its own session and properties that have a history.
+            // Neither step should fail: the verdicts pane passes a `SessionHandle` and a property that has a
+            // history.
             let handle: &SessionHandle = run.0.downcast_ref().ok_or(Failure::Cancelled)?;
-            let mut recovery = RunHistory::new(&handle.read(), id).ok_or(Failure::Cancelled)?;
-            (in_slices(is_cancelled, || recovery.advance(&handle.read())).await?, Origin::Run)
+            let mut run_history = RunHistory::new(&handle.read(), id).ok_or(Failure::Cancelled)?;
+            (in_slices(is_cancelled, || run_history.advance(&handle.read())).await?, Origin::Run)
         }
     };
     let mut checker = Checker::new(&history, DEFAULT_BUDGET);
@@ -170,7 +171,7 @@ async fn read_file(file: &File, is_cancelled: &Cell<bool>) -> Result<History, Fa
         Failure::File(strings::HISTORY_ERROR_NOT_TEXT, line)
     })?;
     let mut reader = Reader::new(text);
-    in_slices(is_cancelled, || reader.advance().transpose()).await?.map_err(Failure::Damaged)
+    in_slices(is_cancelled, || reader.advance().transpose()).await?.map_err(Failure::Malformed)
 }
 
 /// A report, compared by identity.
@@ -220,7 +221,7 @@ fn Bars(props: &BarsProps) -> Html {
     let page_button = |text: LocalizedText, target: Option<Window>| {
         let set_view = view.setter();
         let onclick = Callback::from(move |_: MouseEvent| set_view.set((target.unwrap_or(window), width)));
-        // A disabled button would lose the focus.
+        // Use `aria-disabled`, since a disabled button would lose the focus.
         html! { <button type="button" class="btn" aria-disabled={target.is_none().to_string()} {onclick}>{ text.get(lang) }</button> }
     };
     let onchange = {

@@ -6,9 +6,9 @@ use yew::prelude::*;
 
 /// An SVG path and its drawing style.
 enum Shape {
-    /// A line.
+    /// A path stroked with a continuous line.
     Line(&'static str),
-    /// A dashed line.
+    /// A path stroked with a dashed line.
     Dashed(&'static str),
     /// A filled shape.
     Solid(&'static str),
@@ -77,7 +77,7 @@ pub(crate) enum Icon {
     Chart,
     /// A large cross.
     Close,
-    /// Two ends that meet.
+    /// A link with its two ends joined, for healing a partition.
     Heal,
     /// A clockwise arrow.
     Restart,

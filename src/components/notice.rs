@@ -69,8 +69,8 @@ impl Notice {
         dismiss: Callback<MouseEvent>,
     ) -> Html {
         html! {
-            // The page's live region announces the text. One inserted together with its content is often not
-            // read out.
+            // The page's live region announces the text. Screen readers often miss a live region that is
+            // inserted together with its content.
             <div class="notice">
                 <span>{ &self.message }</span>
                 { action_buttons(&self.actions, "inline-btn", lang, on_intent) }

@@ -17,7 +17,7 @@ use crate::strings;
 pub(crate) struct PlaybackControlsProps {
     pub(crate) lang: Lang,
     pub(crate) is_playing: bool,
-    /// The speed, in hundredths of a power of ten.
+    /// The speed on a logarithmic scale: n means 10^(n/100) times real time.
     pub(crate) speed: i32,
     /// The readouts updated every frame.
     pub(crate) playhead: Rc<Playhead>,

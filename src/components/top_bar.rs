@@ -51,7 +51,7 @@ fn variant_picker(
     props: &TopBarProps,
 ) -> Html {
     let lang = props.lang;
-    // Coding tasks are neither correct nor flawed, and the editor has their menu.
+    // Coding tasks are neither correct nor flawed, and the editor has its own menu for choosing one.
     if current.coding_task().is_some() {
         return Html::default();
     }
@@ -97,11 +97,11 @@ fn variant_tabs(
 ) -> Html {
     let lang = props.lang;
     let tab = |variant: &&'static dyn Variant| {
-        let about = variant.info();
-        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Variant(about.id));
-        let is_current = about.id == current.info().id;
+        let info = variant.info();
+        let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Variant(info.id));
+        let is_current = info.id == current.info().id;
         html! {
-            <button type="button" {onclick} aria-pressed={is_current.to_string()} title={about.sentence.get(lang)}>
+            <button type="button" {onclick} aria-pressed={is_current.to_string()} title={info.sentence.get(lang)}>
                 { correctness_icon(is_correct || !is_current) }<span>{ short_title(lab, *variant, lang) }</span>
             </button>
         }
@@ -126,8 +126,8 @@ fn variant_menu(
     let count = variants.len();
     let count_label =
         if is_flawed { flawed_count_label(count, lang) } else { correct_count_label(count, lang) };
-    let about = current.info();
-    let title = about.title.get(lang);
+    let info = current.info();
+    let title = info.title.get(lang);
     let trigger = html! {
         <>
             { correctness_icon(is_correct) }
@@ -140,7 +140,7 @@ fn variant_menu(
     html! {
         <Menu class={classes!("variant-menu", class, contains_current.then_some("on"))} {trigger} {name}>
             <p class="label">{ heading.get(lang) }</p>
-            <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, about.id, lang, &props.on_intent)) }</ul>
+            <ul class="choices">{ for variants.iter().map(|variant| variant_item(*variant, info.id, lang, &props.on_intent)) }</ul>
         </Menu>
     }
 }

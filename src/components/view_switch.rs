@@ -22,8 +22,8 @@ pub(crate) fn view_switch(current: ViewMode, lang: Lang, on_intent: &Callback<In
     html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for VIEWS.iter().map(button) }</div> }
 }
 
-/// Renders a button that leaves the current view where the switch is out of sight: in a presentation, which
-/// returns to `previous`, and on a phone, which keeps the switch in a menu.
+/// Renders an exit button for when the view switch is not visible. In presentation mode it returns to
+/// `previous`. In *Learn* it opens *Inspect*, for phones, which keep the switch in a menu.
 pub(crate) fn exit_button(
     current: ViewMode,
     previous: ViewMode,

@@ -42,12 +42,12 @@ impl RunLoader for Loader {
                 session.set_user_lesson(user_lesson.map(Into::into));
                 Ok(SessionHandle::new(session).into())
             }
-            // The lesson's own error has a line number.
+            // Report the error against the lesson, which adds a line number.
             Err(error) if let Some(Ok(lesson)) = user_lesson.as_deref().map(lesson::Lesson::parse) => {
                 Err(import_error(ImportError::Lesson(lesson.run_error(error))))
             }
             Err(error) => {
-                // Error positions refer to the unpacked run spec.
+                // Error positions refer to the decompressed run spec.
                 let text = link::decompress(&link).ok().flatten().unwrap_or(link);
                 Err(Rc::new(InvalidRun { text, error: ImportError::Run(error) }))
             }

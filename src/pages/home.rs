@@ -47,7 +47,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
     let search_area = use_node_ref();
     let is_searching = !query.is_empty();
     use_effect_with((search_area.clone(), is_searching), |(search_area, is_searching)| {
-        // The field is near the bottom of the first screen, where the results would be out of sight.
+        // The search field sits low in the initial viewport, so its results would be off screen.
         if let Some(element) = search_area.cast::<Element>().filter(|_| *is_searching) {
             element.scroll_into_view();
         }

@@ -336,7 +336,8 @@ impl LabPage {
         self.store_lesson_link();
     }
 
-    /// Puts the user's lesson into the link, and keeps an on-call exercise's fault out of the address bar.
+    /// Stores the user's lesson in the link. During an on-call exercise, also hides the injected fault from the
+    /// address bar.
     fn store_lesson_link(&self) {
         let link = self.lesson_state.active().and_then(LessonProgress::scenario_link);
         self.handle.write(|session| {
@@ -382,7 +383,7 @@ impl LabPage {
     fn paint(&mut self, ctx: &Context<Self>) {
         let session = self.handle.read();
         let is_dashboard = self.is_on_call();
-        // A lesson selects its subject for the inspector, and the diagram already outlines it.
+        // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.
         let is_outlined = matches!(self.selection, Selection::Node(node) if !self.shows_popover && self.highlighted_nodes.contains(&node));
         let view = PaintOptions {
             lang: ctx.props().lang,
@@ -406,7 +407,7 @@ impl LabPage {
             comparison.catch_up(&session);
             comparison.canvas.paint(&comparison.handle.read(), &view);
         }
-        // Setting a canvas font applies pending style changes, so the DOM is written last.
+        // Setting a canvas font forces a style recalculation if the DOM has changed, so write to the DOM last.
         self.update_readouts(&session);
         drop(session);
         if self.frame.is_none() {
@@ -475,7 +476,7 @@ impl LabPage {
     fn play_animation(&mut self, ctx: &Context<Self>, animation: CursorTransition) {
         self.playback.set_target(PlaybackTarget::Transition(animation));
         self.highlighted_nodes.clear();
-        // A step's text appears first and says what to watch.
+        // A lesson step's text is shown during the animation, so highlight the nodes that it refers to.
         if self.lesson_state.active().is_some_and(LessonProgress::is_in_transition) {
             self.highlight_step_nodes();
         }
@@ -595,7 +596,8 @@ impl LabPage {
             }
             TickOutcome::RunEnded => {
                 self.live_region.announce_summary(&self.handle.read(), ctx.props().lang);
-                // An idle system is the normal end of a transaction, and a notice would cover its result.
+                // Outside manual mode, running out of events is a normal ending, and a notice would cover the
+                // result.
                 if self.handle.read().world().is_manual() {
                     self.notice = Some(Notice::run_ended(ctx.props().lang, &self.handle.read()));
                 }
@@ -606,7 +608,7 @@ impl LabPage {
         progress
     }
 
-    /// Updates the URL once the page is idle, after the run or its cursor changed.
+    /// Schedules a debounced URL update after the run or its cursor changed.
     fn schedule_url_update(&self, ctx: &Context<Self>) {
         ctx.props().url_writer.schedule(self.handle.clone());
     }

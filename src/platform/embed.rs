@@ -43,8 +43,8 @@ pub(crate) fn is_offscreen() -> bool {
 /// any other text unchanged.
 pub(crate) fn expand_lab_id(text: String) -> String {
     let lab_id = text.trim_end_matches(['.', ')', '。', '）']);
-    let card = all_summaries().find(|lab| lab.id.eq_ignore_ascii_case(lab_id));
-    card.map_or(text, |lab| format!("{}:{}", lab.id, lab.default_variant))
+    let summary = all_summaries().find(|lab| lab.id.eq_ignore_ascii_case(lab_id));
+    summary.map_or(text, |lab| format!("{}:{}", lab.id, lab.default_variant))
 }
 
 /// Listens for theme and language changes from the host page.

@@ -68,7 +68,7 @@ pub(crate) async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     lesson.map_or_else(|| import::spec_from_bytes(&bytes), import::link_for_lesson).map(Intent::Open)
 }
 
-/// Returns whether a file is meant to be a history, judging by its name and its start.
+/// Returns whether a file looks like a history, judging by its name and first bytes.
 fn is_history(name: &str, start: &[u8]) -> bool {
     let contains = |word: &str| start.windows(word.len()).any(|window| window == word.as_bytes());
     name.ends_with(".edn") || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)

@@ -66,7 +66,8 @@ pub(crate) fn base_url() -> String {
     let Some(location) = web_sys::window().map(|window| window.location()) else { return String::new() };
     let href = location.href().unwrap_or_default();
     let page = href.split(['#', '?']).next().unwrap_or_default();
-    // Some hosts redirect to a URL without the extension.
+    // The embed page may be `embed.html` or `embed`, since some static hosts redirect to a URL without the
+    // extension.
     let folder = page.trim_end_matches(".html").strip_suffix("/embed");
     folder.map_or_else(|| page.to_owned(), |folder| format!("{folder}/"))
 }

@@ -48,7 +48,7 @@ impl ResolvedHighlight {
                 };
                 let nodes: Rc<[NodeId]> =
                     session.world().nodes().filter(has_symbol).map(|node| node.id).collect();
-                // Marking every node would single out nothing.
+                // Highlighting every node would convey nothing.
                 (nodes.len() < session.world().nodes().count()).then_some(nodes)
             }
         };
@@ -97,7 +97,8 @@ impl ResolvedHighlight {
         }
     }
 
-    /// Fades everything else in a space-time diagram, except for text. `message` maps a message id to its sender, receiver and name.
+    /// Fades everything that is not highlighted in a space-time diagram, except for text. `message` maps a
+    /// message id to its sender, receiver and name.
     pub(crate) fn dim_others(
         &self,
         scene: &mut Scene,

@@ -135,7 +135,7 @@ pub(crate) enum Intent {
 pub(crate) enum HistoryInput {
     /// A chosen or dropped file.
     File(File),
-    /// A run, and the id of the property that is about its history.
+    /// A run, and the id of the property that supplies its history.
     Run(ErasedSession, &'static str),
 }
 
@@ -220,15 +220,15 @@ pub(crate) enum Overlay {
     Shortcuts,
     /// The diagram's legend.
     Legend,
-    /// The run's shareable link.
+    /// The links, embed snippets and downloads for sharing the run.
     Share,
     /// The variants, on a narrow screen.
     Variants,
-    /// The actions for the selection, on a phone.
+    /// The actions for the selection, as a sheet that takes the focus.
     Actions,
 }
 
-/// The panels on a phone.
+/// A tab of the phone layout.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tab {
     /// The lesson, or the lab's introduction.
@@ -240,6 +240,6 @@ pub(crate) enum Tab {
     Verdicts,
     /// The event log.
     Log,
-    /// The timeline.
+    /// The space-time diagram, the speed slider and the run-to buttons.
     Timeline,
 }

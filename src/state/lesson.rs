@@ -53,13 +53,13 @@ impl LessonState {
         self.lesson().filter(|lesson| !lesson.has_ended())
     }
 
-    /// Returns whether a goal is neither achieved nor past its time limit.
+    /// Returns whether the lesson has a goal that is neither achieved nor past its time limit.
     pub(crate) fn is_attempting_goal(&self) -> bool {
         let goal = self.active().and_then(LessonProgress::goal);
         goal.is_some_and(|(_, status)| !status.is_achieved() && !status.is_expired)
     }
 
-    /// Returns the play button's effect on the lesson, or `None` if it should just let time pass.
+    /// Returns the play button's effect on the lesson, or `None` if it should start ordinary playback.
     pub(crate) fn play_intent(&self) -> Option<LessonIntent> {
         let lesson = self.active().filter(|lesson| !lesson.has_open_goal())?;
         Some(if lesson.is_question_open() { LessonIntent::RevealAnswers } else { LessonIntent::Next })

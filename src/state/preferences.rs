@@ -146,7 +146,7 @@ fn storage() -> Option<Storage> {
 
 fn save(key: &str, value: &str) {
     if host::is_embedded() {
-        // The host's choice applies only to its own page.
+        // In an embed, the host page chooses these, which must not override the user's own preferences.
         return;
     }
     // If storage is unavailable or full, the choice still lasts for this visit.

@@ -48,7 +48,7 @@ fn parse_request(text: &str) -> Result<Request, String> {
     serde_json::from_str(text).map_err(|error| format!("invalid request: {error}"))
 }
 
-/// Returns the lab id or run spec that a request names. Workloads are named after their labs.
+/// Returns the lab id or run spec that a request needs loaded. Workloads are named after their labs.
 fn required_lab(request: &Request) -> Option<&str> {
     match request {
         Request::Fingerprint { run, .. }
@@ -153,13 +153,13 @@ impl SeedRange {
 
     fn build_run(&self, session: &Session, seed: u64) -> Run {
         let (variant, settings) = (session.variant(), session.settings());
-        let plan = build_config(variant, settings, seed, false);
+        let config = build_config(variant, settings, seed, false);
         let actions = if self.with_faults {
-            nemesis(variant, settings, &plan, seed, FAULTS_UNTIL_US).actions(&plan)
+            nemesis(variant, settings, &config, seed, FAULTS_UNTIL_US).actions(&config)
         } else {
             Vec::new()
         };
-        Run::new(plan.into(), actions)
+        Run::new(config.into(), actions)
     }
 }
 

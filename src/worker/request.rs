@@ -42,8 +42,8 @@ pub(crate) enum Request {
         #[serde(with = "LangCode")]
         lang: Lang,
     },
-    /// Checks the program of a run with one seed, at the fault level with this index. Returns JSON with the cost, and
-    /// with the shrunk run and a description if a property is violated.
+    /// Checks a run's user program with one seed, at the fault level with index `level`. Returns JSON with the
+    /// cost and, if a property is violated, the shrunk run and a description.
     CheckProgram {
         run: String,
         level: usize,

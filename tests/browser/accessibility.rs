@@ -75,7 +75,7 @@ fn undersized_controls(page: &mut Page, min_size_px: f64) -> Vec<String> {
         "[...document.querySelectorAll('a[href], button, input, select, textarea, summary, [role=slider]')].flatMap(it => {{
             if (it.disabled || it.closest('.visually-hidden, .diagram-list, .spacetime-view') || !it.checkVisibility({{ visibilityProperty: true }})) return [];
             const box = (it.closest('label') ?? it).getBoundingClientRect();
-            // Half a pixel is the browser's rounding.
+            // Allow half a pixel for the browser's rounding.
             return Math.min(box.width, box.height) >= {min_size_px} - 0.5 ? []
                 : [`${{box.width.toFixed(1)}} x ${{box.height.toFixed(1)}}: ${{it.outerHTML.slice(0, 120)}}`];
         }})"
@@ -153,7 +153,7 @@ fn traverse_focus(page: &mut Page, key: &str) -> (Vec<String>, Vec<String>) {
                 if (!window.stops.has(it)) window.stops.set(it, window.stops.size);
                 const name = it => window.stops.get(it) + ' ' + it.outerHTML.slice(0, 100);
                 for (const shown of it.getAnimations({ subtree: true })) shown.finish();
-                // A splitter shows the focus by a bar that it draws.
+                // A splitter indicates focus with a bar instead of an outline.
                 if (getComputedStyle(it, '::after').opacity === '1' && it.matches('.splitter')) return [name(it), true];
                 let frame = it;
                 while (frame && getComputedStyle(frame).outlineStyle === 'none') frame = frame.parentElement;

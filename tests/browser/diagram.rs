@@ -228,7 +228,7 @@ fn animates_1000_nodes_and_2000_messages() {
     let image = page.eval(
         "(() => { const canvas = document.querySelector('canvas');
             const data = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
-            return data.filter((value, place) => place % 4 === 3 && value > 0).length / (canvas.width * canvas.height); })()",
+            return data.filter((value, index) => index % 4 === 3 && value > 0).length / (canvas.width * canvas.height); })()",
     );
     let painted_fraction = image.as_f64().unwrap();
     assert!((0.05..0.95).contains(&painted_fraction), "{painted_fraction} of the diagram is painted");

@@ -1,4 +1,4 @@
-//! Embedding runs in third-party pages, using `examples/plain` and small pages with one trait of a host each.
+//! Embedding runs in third-party pages, using `examples/plain` and small pages that each imitate one kind of host.
 
 use std::fs;
 
@@ -81,7 +81,7 @@ impl EmbedFixture {
             "window.frameOf = selector => document.querySelector(selector).shadowRoot.querySelector('iframe');
              window.inside = selector => frameOf(selector)?.contentDocument;
              window.cardOf = selector => document.querySelector(selector).shadowRoot.querySelector('.card');
-             window.placeOf = selector => {
+             window.centerOf = selector => {
                  const element = document.querySelector(selector);
                  element.scrollIntoView({ block: 'center', behavior: 'instant' });
                  const box = element.getBoundingClientRect();
@@ -94,7 +94,7 @@ impl EmbedFixture {
 
 /// Clicks an element's title card and waits for its iframe.
 pub(crate) fn click_card(page: &mut Page, selector: &str) {
-    let center = page.eval(&format!("placeOf('{selector}')"));
+    let center = page.eval(&format!("centerOf('{selector}')"));
     page.click_at(center[0].as_f64().unwrap(), center[1].as_f64().unwrap());
     page.wait_for(&format!("frameOf('{selector}')"));
 }
@@ -179,7 +179,7 @@ fn wheel_over_embed_scrolls_host_page() {
     click_card(&mut page, "#first");
     pause_after_autoplay(&mut page, "#first");
     page.settle();
-    let center = page.eval("placeOf('#first')");
+    let center = page.eval("centerOf('#first')");
     let at = (center[0].as_f64().unwrap(), 200.0);
     let before = page.eval("scrollY").as_f64().unwrap();
     page.wheel(at, 300.0);
@@ -306,7 +306,7 @@ fn sandboxed_iframe_plays() {
     let fixture = EmbedFixture::new();
     let mut page = fixture.open("plain/index.html", View::DESKTOP);
     let before = page
-        .eval("placeOf('#sandboxed'), document.querySelector('#sandboxed').clientHeight")
+        .eval("centerOf('#sandboxed'), document.querySelector('#sandboxed').clientHeight")
         .as_u64()
         .unwrap();
     click_card(&mut page, "#sandboxed");
@@ -316,7 +316,7 @@ fn sandboxed_iframe_plays() {
         "document.querySelector('.app')?.dataset.lab && faultscope_scene_svg().length > 500",
     );
     assert_eq!(page.eval_in_frame(frame_url, "self.origin").unwrap(), "null");
-    let denied = "(() => { try { return String(localStorage) } catch (refusal) { return refusal.name } })()";
+    let denied = "(() => { try { return String(localStorage) } catch (error) { return error.name } })()";
     assert_eq!(page.eval_in_frame(frame_url, denied).unwrap(), "SecurityError");
     let response = page
         .eval_in_frame(frame_url, "faultscope_request({ fingerprint: { run: 'commit:2pc', steps: 50 } })")

@@ -20,7 +20,7 @@ checks![
 
 const CRASH_RUN: &str = "raft:basic;r1;s42;servers=3;@400000crash.n2";
 
-/// Defines `player`, and `events`, which lists all its events but `timeupdate`.
+/// Defines the globals `player`, the selected element, and `events`, a log of its events except `timeupdate`.
 fn watch(page: &mut Page, selector: &str) {
     page.eval(&format!(
         "window.player = document.querySelector('{selector}'), window.events = [];
@@ -35,7 +35,7 @@ fn methods_control_a_player_on_another_origin() {
     let other = serve(folder.path().to_owned());
     let src = other.url().trim_end_matches('/').to_owned();
     let html = format!(
-        "<fault-scope src='{src}' run='raft:basic;r1;s42;servers=3'></fault-scope><iframe id=stranger></iframe>"
+        "<fault-scope src='{src}' run='raft:basic;r1;s42;servers=3'></fault-scope><iframe id=thirdParty></iframe>"
     );
     let mut page = fixture.open_html(&html, View::DESKTOP);
     watch(&mut page, "fault-scope");
@@ -58,9 +58,9 @@ fn methods_control_a_player_on_another_origin() {
         let message = page.eval(&format!("player.{call}.then(() => 'accepted', error => error.message)"));
         assert!(message.as_str().unwrap().contains(part), "{call}: {message}");
     }
-    // Neither side obeys a third window.
+    // Both the host and the frame ignore messages from a third window.
     page.eval(
-        "stranger.contentWindow.eval(`parent.postMessage({ faultscope: 'error', message: 'forged' }, '*');
+        "thirdParty.contentWindow.eval(`parent.postMessage({ faultscope: 'error', message: 'forged' }, '*');
             parent.frameOf('fault-scope').contentWindow.postMessage({ faultscope: 'command', command: 'step 9' }, '*')`), true",
     );
     assert_eq!(page.eval("player.pause().then(() => player.pause()).then(() => player.currentStep)"), 7);

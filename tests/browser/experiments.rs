@@ -43,9 +43,9 @@ fn experiment_results_match_native(lab: &'static Lab) {
         let actual = page.eval(
             "[...document.querySelectorAll('.experiments tr')].map(row => [...row.children].map(cell => cell.textContent))",
         );
-        let study = faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
-        let samples: Vec<TrialSample> = (0..study.total_trials()).map(|number| study.trial(number)).collect();
-        let native = serde_json::to_value(study.report(&samples).rows(Lang::En)).unwrap();
+        let run = faultscope_labs::catalogue::open_experiment(experiment.id, &[], Some(TRIALS), 1).unwrap();
+        let samples: Vec<TrialSample> = (0..run.total_trials()).map(|number| run.trial(number)).collect();
+        let native = serde_json::to_value(run.report(&samples).rows(Lang::En)).unwrap();
         assert_eq!(actual, native, "{}", experiment.id);
     }
     page.finish();

@@ -22,20 +22,20 @@ checks![
 
 /// A script that captures downloads instead of saving them.
 const CAPTURE_DOWNLOADS_JS: &str = "(() => {
-    window.caught = [];
+    window.blobs = [];
     const create = URL.createObjectURL.bind(URL);
-    URL.createObjectURL = blob => { window.caught.push(blob); return create(blob); };
-    HTMLAnchorElement.prototype.click = function () { window.caughtName = this.download; };
+    URL.createObjectURL = blob => { window.blobs.push(blob); return create(blob); };
+    HTMLAnchorElement.prototype.click = function () { window.downloadName = this.download; };
     return true;
 })()";
 
 /// Clicks an export button and returns the file's name and contents.
 fn download(page: &mut Page, export: &str) -> (String, String) {
-    page.eval("window.caught.length = 0, true");
+    page.eval("window.blobs.length = 0, true");
     page.click(&format!("[data-export={export}]"));
-    page.wait_for("window.caught.length === 1");
-    let text = page.eval("window.caught[0].text()").as_str().expect("the download should be text").to_owned();
-    (page.eval("window.caughtName").as_str().expect("the download should have a name").to_owned(), text)
+    page.wait_for("window.blobs.length === 1");
+    let text = page.eval("window.blobs[0].text()").as_str().expect("the download should be text").to_owned();
+    (page.eval("window.downloadName").as_str().expect("the download should have a name").to_owned(), text)
 }
 
 fn open_share(lab: &Lab, cursor: u64) -> Page {
@@ -89,11 +89,11 @@ fn assert_downloads_match_cli(page: &mut Page, lab: &Lab) {
 fn png_export_has_double_resolution() {
     let mut page = open_share(LABS[0], 60);
     page.click("[data-export=picture-2x]");
-    page.wait_for("window.caught.some(it => it.type === 'image/png') && window.caughtName");
-    let name = page.eval("window.caughtName");
+    page.wait_for("window.blobs.some(it => it.type === 'image/png') && window.downloadName");
+    let name = page.eval("window.downloadName");
     assert_eq!(name, format!("{}-{}-s7-picture-2x.png", LABS[0].id, LABS[0].variants[0].info().id));
     let png_info = page.eval(
-        "createImageBitmap(window.caught.find(it => it.type === 'image/png')).then(picture => {
+        "createImageBitmap(window.blobs.find(it => it.type === 'image/png')).then(picture => {
             const canvas = new OffscreenCanvas(picture.width, picture.height);
             const context = canvas.getContext('2d');
             context.drawImage(picture, 0, 0);
@@ -135,8 +135,8 @@ fn parse_svg(page: &mut Page, text: &str) -> (Value, u64) {
     let result = page.eval(&format!(
         "(() => {{
             const parsed = new DOMParser().parseFromString({quoted}, 'image/svg+xml');
-            const broken = parsed.querySelector('parsererror');
-            return [broken && broken.textContent, parsed.querySelectorAll('*').length];
+            const error = parsed.querySelector('parsererror');
+            return [error && error.textContent, parsed.querySelectorAll('*').length];
         }})()"
     ));
     (result[0].clone(), result[1].as_u64().unwrap())
@@ -153,10 +153,10 @@ fn assert_svgs_are_standalone(page: &mut Page, lab: &Lab) {
         assert_eq!(parse_error, Value::Null, "{}: {export}", lab.id);
         assert!(elements > 20, "{}: {export} has {elements} elements", lab.id);
         let width = page.eval(&format!(
-            "new Promise((shown, broken) => {{
+            "new Promise((resolve, reject) => {{
                     const image = new Image();
-                    image.onload = () => shown(image.naturalWidth);
-                    image.onerror = () => broken(new Error('not shown'));
+                    image.onload = () => resolve(image.naturalWidth);
+                    image.onerror = () => reject(new Error('not shown'));
                     image.src = 'data:image/svg+xml;charset=utf-8,' + encodeURIComponent({});
                 }})",
             Value::from(text.as_str())
@@ -180,9 +180,9 @@ fn animation_respects_reduced_motion() {
     let count_animations = |page: &mut Page| {
         let result = page.eval(&format!(
             "(() => {{
-                document.querySelector('#film')?.remove();
+                document.querySelector('#exported-animation')?.remove();
                 const holder = document.createElement('div');
-                holder.id = 'film';
+                holder.id = 'exported-animation';
                 holder.innerHTML = {};
                 document.body.append(holder);
                 const moving = [...holder.querySelectorAll('.frames > *')].filter(it => getComputedStyle(it).getPropertyValue('--k'));
@@ -209,7 +209,7 @@ fn mermaid_parses_export_of_every_lesson() {
     page.wait_for("typeof mermaid === 'object'");
     let diagram_type = |page: &mut Page, text: &str| {
         let result = page.eval(&format!(
-            "mermaid.parse({}).then(found => found.diagramType, trouble => 'refused: ' + trouble)",
+            "mermaid.parse({}).then(found => found.diagramType, error => 'refused: ' + error)",
             Value::from(text)
         ));
         result.as_str().unwrap().to_owned()

@@ -35,7 +35,7 @@ fn dropped_or_chosen_history_is_checked() {
     page.wait_for("document.querySelector('.history .error')?.textContent.includes('line 4')");
     page.click(".history .close");
     page.wait_for("!document.querySelector('.history')");
-    // This is larger than any run file.
+    // This history exceeds the size limit for run files.
     with_file(&mut page, &"0 :invoke :write 1\n0 :ok :write 1\n".repeat(10_000), choose);
     page.wait_for(
         "document.querySelector('.history .ok') && document.querySelector('.history [aria-disabled=false]')",

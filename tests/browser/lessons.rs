@@ -36,15 +36,15 @@ fn open_lesson(lab: &Lab, view: View) -> Page {
 /// milliseconds on the page's clock.
 fn measure_transition(page: &mut Page) -> (u64, f64) {
     page.eval(
-        "window.seen = new Set(), window.told = null, window.look = () => {
+        "window.seen = new Set(), window.elapsedMs = null, window.sample = () => {
             seen.add(document.querySelector('.time-readout').textContent);
-            window.left ||= document.querySelector('.lesson.animating') || matchMedia('(prefers-reduced-motion: reduce)').matches;
-            if (left && document.querySelector('.lesson:not(.animating) .narration')) told = harness.now() - pressed;
-            else requestAnimationFrame(look);
-        }, window.left = false, document.querySelector('.lesson-nav .primary').click(), window.pressed = harness.now(), requestAnimationFrame(look), true",
+            window.hasStarted ||= document.querySelector('.lesson.animating') || matchMedia('(prefers-reduced-motion: reduce)').matches;
+            if (hasStarted && document.querySelector('.lesson:not(.animating) .narration')) elapsedMs = harness.now() - startMs;
+            else requestAnimationFrame(sample);
+        }, window.hasStarted = false, document.querySelector('.lesson-nav .primary').click(), window.startMs = harness.now(), requestAnimationFrame(sample), true",
     );
-    page.fast_forward_until("told");
-    (page.eval("seen.size").as_u64().unwrap(), page.eval("told").as_f64().unwrap())
+    page.fast_forward_until("elapsedMs");
+    (page.eval("seen.size").as_u64().unwrap(), page.eval("elapsedMs").as_f64().unwrap())
 }
 
 fn lesson_animates_between_steps(lab: &'static Lab) {
@@ -122,7 +122,7 @@ fn open_question_hides_revealing_verdicts() {
     page.wait_for(
         "document.querySelector('.violations li') && document.querySelector('.verdict-list li.bad')",
     );
-    // Both say what happened, rather than name the property.
+    // Both places describe the violation instead of naming the property.
     let headline = text_content(&mut page, ".violations li");
     assert_eq!(headline, text_content(&mut page, ".verdict-list li.bad .found"));
     assert_ne!(headline, text_content(&mut page, ".verdict-list li.bad .verdict-title"));

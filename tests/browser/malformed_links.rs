@@ -50,15 +50,15 @@ fn native_outcome(spec: &str) -> Outcome {
 fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
     let spec = serde_json::Value::from(spec);
     let shown = page.eval(&format!(
-        "new Promise(told => {{
-            const tell = () => setTimeout(() => requestAnimationFrame(() => setTimeout(() => {{
+        "new Promise(resolve => {{
+            const report = () => setTimeout(() => requestAnimationFrame(() => setTimeout(() => {{
                 const problem = document.querySelector('.error-card p')?.innerText ?? null;
                 const {{ lab, step }} = document.querySelector('.app').dataset;
-                told([problem, lab ?? '', Number(step ?? 0)]);
+                resolve([problem, lab ?? '', Number(step ?? 0)]);
             }})));
             const before = location.hash;
             location.hash = '#' + {spec}.replaceAll('%', '%25');
-            if (location.hash === before) tell(); else addEventListener('hashchange', tell, {{ once: true }});
+            if (location.hash === before) report(); else addEventListener('hashchange', report, {{ once: true }});
         }})"
     ));
     match shown[0].as_str() {

@@ -113,14 +113,14 @@ fn repeated_navigation_does_not_leak() {
 /// A script that counts repaints per canvas and animation frame requests.
 const COUNT_FRAMES_JS: &str = "(() => {
     window.painted = new Map();
-    window.asked = 0;
+    window.frameRequests = 0;
     const clear = CanvasRenderingContext2D.prototype.clearRect;
     CanvasRenderingContext2D.prototype.clearRect = function (...all) {
         painted.set(this.canvas, (painted.get(this.canvas) ?? 0) + 1);
         return clear.apply(this, all);
     };
-    const ask = window.requestAnimationFrame;
-    window.requestAnimationFrame = (...all) => { window.asked += 1; return ask.apply(window, all); };
+    const request = window.requestAnimationFrame;
+    window.requestAnimationFrame = (...all) => { window.frameRequests += 1; return request.apply(window, all); };
 })()";
 
 /// Simulates hiding or showing the browser tab.
@@ -137,21 +137,21 @@ fn hidden_or_paused_page_does_not_render() {
     let mut page = load_at(LABS[0], 60, View::DESKTOP);
     page.eval(COUNT_FRAMES_JS);
     page.key("Space");
-    page.wait_for("window.asked > 5");
+    page.wait_for("window.frameRequests > 5");
     set_tab_hidden(&mut page, true);
     page.eval(SLEEP_JS);
-    page.eval("(window.asked = 0, painted.clear())");
+    page.eval("(window.frameRequests = 0, painted.clear())");
     page.eval(SLEEP_JS);
-    assert_eq!(page.eval("[window.asked, painted.size]"), serde_json::json!([0, 0]));
+    assert_eq!(page.eval("[window.frameRequests, painted.size]"), serde_json::json!([0, 0]));
     set_tab_hidden(&mut page, false);
-    page.wait_for("window.asked > 5 && painted.size > 0");
+    page.wait_for("window.frameRequests > 5 && painted.size > 0");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
     page.eval(SLEEP_JS);
-    page.eval("(window.asked = 0, painted.clear())");
+    page.eval("(window.frameRequests = 0, painted.clear())");
     page.eval(SLEEP_JS);
     assert_eq!(
-        page.eval("[window.asked, painted.size]"),
+        page.eval("[window.frameRequests, painted.size]"),
         serde_json::json!([0, 0]),
         "nothing should render while paused"
     );

@@ -123,7 +123,7 @@ fn missing_or_invalid_lesson_shows_inline_error() {
     let mock_fetch = |response: &str| {
         format!(
             "const real = window.fetch;
-            window.fetch = (place, ...rest) => String(place.url ?? place).includes('lessons/') ? {response} : real(place, ...rest);"
+            window.fetch = (input, ...rest) => String(input.url ?? input).includes('lessons/') ? {response} : real(input, ...rest);"
         )
     };
     for (response, keyword) in [

@@ -23,7 +23,7 @@ const IS_CACHED_JS: &str = "navigator.serviceWorker.getRegistration().then(it =>
 #[track_caller]
 fn wait_until_cached(page: &mut Page) {
     page.wait_for(&format!(
-        "(window.kept ||= false, {IS_CACHED_JS}.then(it => window.kept = it), window.kept)"
+        "(window.isCached ||= false, {IS_CACHED_JS}.then(it => window.isCached = it), window.isCached)"
     ));
 }
 
@@ -128,7 +128,7 @@ fn update_applies_atomically_after_old_tabs_close() {
         "the open page should not see the server's newer lesson"
     );
     page.eval("navigator.serviceWorker.getRegistration().then(it => it.update()).then(() => true)");
-    page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits)");
+    page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.isWaiting = Boolean(it.waiting) }), window.isWaiting)");
     assert_eq!(is_updated(&mut page), (false, false), "the update should wait in the background");
 
     // While another tab uses the old version, every tab stays on it.
@@ -143,7 +143,7 @@ fn update_applies_atomically_after_old_tabs_close() {
     page.wait_for("window.other.closed");
 
     reload(&mut page);
-    let is_active = "(navigator.serviceWorker.getRegistration().then(it => { window.waits = Boolean(it.waiting) }), window.waits === false)";
+    let is_active = "(navigator.serviceWorker.getRegistration().then(it => { window.isWaiting = Boolean(it.waiting) }), window.isWaiting === false)";
     // On a slow machine the page is still fetching previews when the update tries to activate. The browser may then
     // defer activation until the old worker is idle, which can take longer than one wait allows.
     for page_age_ms in [25_000, 50_000] {
@@ -177,19 +177,19 @@ fn partially_deployed_site_is_not_cached() {
     ["lessons/raft.json", "course.html"].into_iter().for_each(check_mismatch_prevents_caching);
 }
 
-/// Makes one file disagree with its digest in the manifest.
+/// Asserts that nothing is cached if the file `name` does not match its digest in the manifest.
 fn check_mismatch_prevents_caching(name: &str) {
     let folder = TempDir::with_site_copy();
     let site = serve(folder.path().to_owned());
     fs::write(folder.path().join(name), "another").unwrap();
     let mut page = Page::open_with_service_worker(&site, "", View::DESKTOP);
     let final_state = page.eval(
-        "navigator.serviceWorker.register('./offline.js').then(it => new Promise(ended => {
+        "navigator.serviceWorker.register('./offline.js').then(it => new Promise(resolve => {
             const worker = it.installing ?? it.waiting ?? it.active;
-            if (!worker) return ended('redundant');
-            const look = () => ['redundant', 'activated'].includes(worker.state) && ended(worker.state);
-            worker.addEventListener('statechange', look);
-            look();
+            if (!worker) return resolve('redundant');
+            const check = () => ['redundant', 'activated'].includes(worker.state) && resolve(worker.state);
+            worker.addEventListener('statechange', check);
+            check();
         }))",
     );
     assert_eq!(final_state, "redundant", "installation should fail");

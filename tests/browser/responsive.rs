@@ -174,7 +174,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
         for step in 1..=count {
             wait_for_lesson_text(&mut page);
             let edges = "['.narration', '.lesson-nav'].map(it => document.querySelector(`.lesson ${it}`).getBoundingClientRect())";
-            let overflow = page.eval(&format!("(([say, steps]) => say.bottom - steps.top)({edges})"));
+            let overflow = page.eval(&format!("(([text, nav]) => text.bottom - nav.top)({edges})"));
             if overflow.as_f64().unwrap() > 1.0 {
                 clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
             }

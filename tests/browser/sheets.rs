@@ -90,9 +90,9 @@ fn product_links_to_run_and_experiment() {
 fn every_variant_can_be_chosen(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     // Iterate in reverse so that selecting the initial variant is also a change.
-    for about in lab.variants.iter().rev().map(|variant| variant.info()) {
-        let title = about.title.get(Lang::En);
-        if about.correctness == Correctness::Correct {
+    for info in lab.variants.iter().rev().map(|variant| variant.info()) {
+        let title = info.title.get(Lang::En);
+        if info.correctness == Correctness::Correct {
             let is_menu =
                 page.eval("!!document.querySelector('.top-bar .correct-variants')").as_bool() == Some(true);
             if is_menu {
@@ -107,7 +107,7 @@ fn every_variant_can_be_chosen(lab: &'static Lab) {
             page.click(".menu.break-it .menu-trigger");
             click_by_label(&mut page, ".menu.break-it .choices button", title);
         }
-        assert_variant(&mut page, lab.id, about.id);
+        assert_variant(&mut page, lab.id, info.id);
     }
     page.finish();
 }

@@ -66,7 +66,7 @@ fn check_every_view(page_name: &str, url_suffix: &str) {
     let mut selected = cases(page_name);
     selected.retain(|(name, _)| name.contains(&filter));
 
-    // A running page follows the theme and viewport, but reads the language only at start-up.
+    // A running page adapts to theme and viewport changes, but reads the language only at start-up.
     let shares_loads = !is_exhaustive() && screenshot_dir.is_none();
     let visits = selected.chunk_by(|(_, one), (_, other)| shares_loads && one.language == other.language);
     let mut errors = Vec::new();

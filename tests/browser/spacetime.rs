@@ -251,10 +251,10 @@ fn wheel_scrolls_and_control_wheel_zooms() {
     assert_eq!(visible_window(&mut page), before, "the wheel should only scroll the panel");
     let dispatch_wheel = |page: &mut Page, control: bool, delta_y: f64| {
         let code = format!(
-            "(() => {{ const plane = document.querySelector('.spacetime-plot'), box = plane.getBoundingClientRect();
-                const turn = new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey: {control},
+            "(() => {{ const plot = document.querySelector('.spacetime-plot'), box = plot.getBoundingClientRect();
+                const wheel = new WheelEvent('wheel', {{ bubbles: true, cancelable: true, ctrlKey: {control},
                     deltaY: {delta_y}, clientX: box.x + box.width / 2, clientY: box.y + 30 }});
-                plane.dispatchEvent(turn); return turn.defaultPrevented; }})()"
+                plot.dispatchEvent(wheel); return wheel.defaultPrevented; }})()"
         );
         page.eval(&code)
     };

@@ -43,7 +43,8 @@ const MIN_SHARED_FILE_BYTES: u64 = 20_000;
 
 /// Files of which each lab needs only a part. Each is divided in two, so that the largest labs skip one half.
 const MIXED_FILES: [&str; 2] = ["labs", "more"];
-/// The number of such labs. Dividing the files further costs more in compression than it saves.
+/// The number of labs that count as largest when dividing `MIXED_FILES`. Dividing the files further costs more in
+/// compression than it saves.
 const LARGEST_LAB_COUNT: usize = 2;
 
 /// The fragments that each chunk needs.
@@ -193,7 +194,7 @@ fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
     let file = match chunks.first() {
         Some(only) if chunks.len() == 1 => only,
         _ if has("home") => "common",
-        // The other labs must not pay for code that the playground alone shares with the UI.
+        // The other labs should not have to download code that the playground alone shares with the UI.
         _ if labs == ["playground"] && !has("runs") && has("panels") => "playground-panels",
         _ if labs == ["playground"] && !has("runs") => "playground-shared",
         _ if labs.len() == chunks.len() && is_large => return format!("few-{}", labs.join("-")),

@@ -15,7 +15,7 @@ pub(crate) const FILE_NAME: &str = "third-party-licenses.txt";
 
 const NOTICE_PREFIXES: [&str; 5] = ["LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE"];
 
-/// The package's licence file omits the code that its module is compiled from.
+/// Copyright notices for the code compiled into the interpreter's module, which its npm package's licence omits.
 const QUICKJS_COPYRIGHT: &str = "Includes QuickJS-ng, Copyright (c) Fabrice Bellard, Charlie Gordon, Ben Noordhuis and \
     Saúl Ibarra Corretgé, and\nwasi-libc, Copyright (c) its contributors and Rich Felker et al., under the same terms.\n";
 

@@ -57,7 +57,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let build_extras = |app: &CompiledApp, published: &mut Option<GeneratedContent>| {
         with_progress(
             "building the course, glossary, search index, posters and playground",
-            "3 min at first",
+            "5 min at first",
             || {
                 let generated = Some(GeneratedContent::load()?);
                 if generated != *published {

@@ -13,7 +13,7 @@ pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// The executables of `xtask/wasm-tool`.
 pub(crate) struct WasmTools {
     pub(crate) bindgen: PathBuf,
-    /// Absent unless requested.
+    /// The module splitter, or `None` if it was not requested.
     pub(crate) split: Option<PathBuf>,
 }
 

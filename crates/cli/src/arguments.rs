@@ -132,7 +132,7 @@ pub(crate) struct NemesisArgs {
 }
 
 impl NemesisArgs {
-    /// Returns the random faults of a seed.
+    /// Returns the plan for generating random faults from `seed`.
     pub(crate) fn faults(&self, seed: u64) -> FaultPlan {
         if self.fault_rate.is_none() && self.fault_budget.is_none() && !self.no_heal {
             return FaultPlan::Mixed(seed);
@@ -227,12 +227,12 @@ pub(crate) struct CheckArgs {
 }
 
 impl CheckArgs {
-    /// Returns the seeds of a check without fault levels.
+    /// Returns the seeds to check when the playground's fault levels are not in use.
     pub(crate) fn seeds(&self) -> Range<u64> {
         self.seeds.clone().unwrap_or(0..1_000)
     }
 
-    /// Returns the minimum duration of a run in a check without fault levels, in microseconds.
+    /// Returns the minimum duration of a run in microseconds, when the playground's fault levels are not in use.
     pub(crate) fn until_us(&self) -> u64 {
         self.until.unwrap_or(20_000_000)
     }

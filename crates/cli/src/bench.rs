@@ -3,9 +3,9 @@
 //! Times are CPU time, so other processes do not affect them. Memory use is measured by the allocator in
 //! builds with `--features count-bytes`.
 //!
-//! The profile of a step is flat. Known causes of slowdowns are hashing labels for every random number, a
-//! full finaliser for every fingerprint word, frequent snapshots, calling `Arc::make_mut` per effect instead
-//! of per step, and monitors that rescan unchanged state.
+//! No single function dominates the profile of a step. Known causes of slowdowns are hashing labels for every
+//! random number, a full finaliser for every fingerprint word, frequent snapshots, calling `Arc::make_mut` per
+//! effect instead of per step, and monitors that rescan unchanged state.
 
 use std::io::Write;
 use std::time::Duration;
@@ -202,7 +202,7 @@ fn bench_seek(workload: &Workload, steps: u64, count: u64) -> Result<Value, CliE
     }))
 }
 
-/// Measures every correct variant of `only`, or of all labs, and ends with a row that names those off target.
+/// Measures every correct variant of `only`, or of all labs, and appends a row listing those that miss a target.
 fn bench_scaling(only: Option<&Lab>, steps: u64) -> Result<Vec<Value>, CliError> {
     let mut specs = Vec::new();
     for lab in LABS.iter().filter(|lab| only.is_none_or(|only| only.id == lab.id)) {
@@ -263,7 +263,7 @@ impl LongRun {
         })
     }
 
-    /// Names the targets that the run misses. Memory counts only if it was measured.
+    /// Returns the names of the performance targets that the run misses. Memory counts only if it was measured.
     fn missed_targets(&self, expected_steps: u64, reference_step_ns: u64) -> Vec<&'static str> {
         let targets = [
             // A finite workload may end early, but growth needs steps beyond the first tenth.

@@ -33,7 +33,8 @@ struct PropertySummary {
     passed_runs: u64,
     inconclusive_runs: u64,
     limit_exceeded_runs: u64,
-    /// The runs in which something was owed but could not be decided, including those above.
+    /// The number of runs whose verdict may hide a violation: an obligation was still pending, or the monitor
+    /// exceeded its work limit.
     undecided_runs: u64,
     /// The smallest seed that violated the property.
     first_seed: Option<u64>,
@@ -71,7 +72,7 @@ struct CheckSummary {
     steps: u64,
     actions: u64,
     truncated_runs: u64,
-    /// The swarm runs that were skipped because they violate an assumption.
+    /// The number of swarm runs that were skipped because they violate an assumption.
     excluded_runs: u64,
     outcome_counts: [u64; 3],
     /// Keyed by the property's index in the variant and its id.
@@ -135,7 +136,7 @@ fn run_trials(args: &CheckArgs, trial: &(impl Fn(u64) -> Trial + Sync)) -> Resul
             let (trial, result) = if args.swarm {
                 trial.evaluate_swarm()
             } else if args.nemesis.no_heal {
-                // Faults that never heal leave liveness open however long the run is.
+                // Faults that never heal leave liveness undecided however long the run is.
                 let result = trial.evaluate();
                 (trial, result)
             } else {

@@ -15,7 +15,7 @@ pub(crate) enum CliOutcome {
     Passed,
     /// A property was violated, a lesson's claim failed, or the result was inconclusive.
     Failed,
-    /// A history was neither found linearizable nor refuted.
+    /// The checker could not decide whether a history is linearizable.
     Undecided,
 }
 

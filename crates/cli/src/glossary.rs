@@ -80,7 +80,7 @@ pub(crate) fn mentions(text: &str, forms: &[&str]) -> bool {
     forms.iter().any(|form| count_mentions(text, form) > 0)
 }
 
-/// Returns the first lesson that uses a term, unless only a later one is named after it.
+/// Returns the first lesson that mentions a term, preferring core lessons and then those named after the term.
 fn explaining_lesson(forms: &[&str], lessons: &[ParsedLesson]) -> Option<&'static str> {
     let is_named = |lesson: &ParsedLesson| lesson.names().iter().any(|name| mentions(name, forms));
     let uses = lessons.iter().filter(|lesson| is_named(lesson) || mentions(&lesson.prose, forms));

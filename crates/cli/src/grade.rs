@@ -25,7 +25,7 @@ use crate::error::{CliError, CliOutcome};
 use crate::run::read_file;
 use crate::{lesson, program};
 
-/// The number of replacement seeds to try when the lesson does not hold under a student's seed.
+/// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
 
 /// The range of seeds derived from names: short enough to read, and wide enough for a class to get distinct ones.
@@ -252,11 +252,11 @@ impl TaskCache {
         self.by_seed.entry(seed).or_insert(task)
     }
 
-    /// Picks a seed with which the lesson holds. It depends only on the name, so that grading finds the seed of
-    /// the student's link again even if the list has changed.
+    /// Picks a seed for which the lesson's claims hold. It depends only on the name, so that grading finds the
+    /// seed of the student's link again even if the list has changed.
     fn pick_seed(&mut self, name: &str) -> u64 {
         let first = stable_hash(&name) % NAME_SEED_RANGE;
-        // Some short lessons hold under only one seed in hundreds, but they are cheap to try.
+        // The claims of some short lessons hold for only one seed in hundreds, but short lessons are cheap to try.
         let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
         let steps = own.and_then(|task| link::decode_link(&task.link()).ok()?.cursor).unwrap_or(0);
         let tries = (SEED_SEARCH_STEPS / steps.max(100)).max(MAX_REPLACEMENT_SEEDS as u64);

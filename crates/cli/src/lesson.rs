@@ -1,4 +1,4 @@
-//! The subcommand that prints or exports lessons and verifies their claims.
+//! `faultscope lesson`: prints or exports lessons and verifies their claims.
 
 use std::io::Write;
 use std::path::Path;
@@ -123,7 +123,7 @@ fn report_failure(name: &str, error: &LessonError, out: &mut dyn Write) -> Resul
     Ok(CliOutcome::Failed)
 }
 
-/// Loads a lesson's source from a file or by `LAB/ID`. A retired id leads to the lesson that replaced it.
+/// Loads a lesson's source from a file or by `LAB/ID`. A retired id resolves to the lesson that replaced it.
 pub(crate) fn load_source(name: &str) -> Result<String, CliError> {
     if name == "-" || Path::new(name).exists() {
         return read_file(name);

@@ -33,10 +33,10 @@ const ATTRIBUTES: [&str; 18] = [
     "theme",
 ];
 
-/// The content of a block.
+/// The content of a fenced `faultscope` block.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum BlockContent {
-    /// A run spec that opens.
+    /// A validated run spec.
     Run(String),
     /// A lesson's source, and the file to name in errors.
     Lesson { name: String, source: String },
@@ -47,7 +47,7 @@ pub(crate) fn is_markdown(name: &str) -> bool {
     extension.is_some_and(|extension| ["md", "mdx", "markdown"].contains(&&*extension.to_ascii_lowercase()))
 }
 
-/// Returns what the blocks of the file `name` show.
+/// Parses every `faultscope` block in `markdown`. `name` is the path of the file.
 ///
 /// # Errors
 /// Returns an error with the file's line number if a run or attribute is invalid, or a lesson file is missing.

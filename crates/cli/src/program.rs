@@ -73,7 +73,7 @@ impl LevelReport {
         self.failure.is_none() && self.undecided_runs == 0 && self.cost.successes > 0
     }
 
-    /// Says why the level was not passed.
+    /// Describes why the program did not pass this level.
     fn reason(&self, session: &Session, lang: Lang) -> String {
         match &self.failure {
             Some((id, shrunk)) => fault_level::describe_failure(session.lab(), id, shrunk, lang),
@@ -199,7 +199,7 @@ fn is_coding_task(spec: &RunSpec) -> bool {
     faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)?.coding_task()).is_some()
 }
 
-/// Makes `source` the program of a run. The error says why it cannot be.
+/// Sets the program of a run. Fails if the variant runs a built-in protocol or `source` is too large.
 pub(crate) fn set_source(spec: &mut RunSpec, source: &str) -> Result<(), String> {
     // An unknown lab or variant is reported when the run is opened.
     let variant = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant));
@@ -207,7 +207,7 @@ pub(crate) fn set_source(spec: &mut RunSpec, source: &str) -> Result<(), String>
         return Err(format!("{} runs a built-in protocol; only the playground runs a program", spec.lab));
     }
     let too_large = || format!("the program exceeds {} bytes", code_setting::MAX_SOURCE_BYTES);
-    // An editor in the page has neither a byte order mark nor carriage returns.
+    // Match the web app's editor, whose text has neither a byte order mark nor carriage returns.
     let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     code_setting::set(spec, code_setting::encode(&source).ok_or_else(too_large)?);
     Ok(())

@@ -246,8 +246,8 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
     Ok(spec)
 }
 
-/// Rejects a setting in `given` that another setting leaves without effect. One in the run spec only gets a
-/// warning, so that old links still open.
+/// Rejects a setting in `given` that another setting overrides. An overridden setting in the run spec only causes
+/// a warning, so that old links still open.
 fn check_overridden_settings(spec: &RunSpec, given: &[(String, String)]) -> Result<(), CliError> {
     let Some(variant) = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)) else {
         return Ok(());

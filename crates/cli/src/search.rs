@@ -88,8 +88,8 @@ fn lab_document(lab: &Lab) -> Document<'static> {
     }
 }
 
-/// Describes a lesson, with the synonyms of the terms that it uses. A lab's first lesson also stands for the
-/// lab, so that every keyword and term leads to some lesson.
+/// Builds a lesson's search document, including the synonyms of the terms that it uses. A lab's first lesson is
+/// also indexed under the lab's names and keywords, so that every keyword and term matches some lesson.
 fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_first: bool) -> Document<'a> {
     let source = lesson.source;
     let target = Target {

@@ -305,9 +305,9 @@ fn why_reports_verifiable_causes() {
         assert!(explanation.contains(as_str(&cause["words"])), "{explanation}");
     }
     let (lab, variant) = find_variant("right");
-    let fine = invoke(&["why", &lab, "--variant", &variant]);
-    assert_eq!(fine.status.code(), Some(1));
-    assert!(utf8(&fine.stdout).contains("nothing to explain"));
+    let passing = invoke(&["why", &lab, "--variant", &variant]);
+    assert_eq!(passing.status.code(), Some(1));
+    assert!(utf8(&passing.stdout).contains("nothing to explain"));
     assert_rejected(&["why", run, "nonesuch"], &["unknown property “nonesuch”"]);
 }
 
@@ -808,7 +808,8 @@ fn help_and_version_succeed() {
     }
 }
 
-/// A lesson that counts errors holds under few seeds. That must not block other students' links.
+/// The claims of a lesson that counts errors hold for few seeds. An unusable seed must not block other students'
+/// links.
 #[test]
 fn unusable_seed_gets_a_replacement() {
     let file = std::env::temp_dir().join(format!("faultscope-seeds-{}", std::process::id()));
@@ -883,20 +884,20 @@ fn grading_cannot_be_cheated() {
     let folder = std::env::temp_dir().join(format!("faultscope-cheats-{}", std::process::id()));
     std::fs::create_dir_all(folder.join("ada")).expect("a folder");
     let grade = |goal: &str| invoke(&["grade", &folder.to_string_lossy(), "--goal", goal]);
-    let hand_in = |name: &str, run: &str| {
+    let submit = |name: &str, run: &str| {
         std::fs::write(folder.join(name), stdout_of(&["run", run, "--format", "run"])).expect("a file");
     };
 
-    // A zone costs one action per node.
-    hand_in("ada/1.txt", "election:unique-max;r1;s1;@1000cut.n1_n2;@100000+5heal;@1005349crash.z1");
+    // Crashing a zone counts as one action per node against the goal's budget.
+    submit("ada/1.txt", "election:unique-max;r1;s1;@1000cut.n1_n2;@100000+5heal;@1005349crash.z1");
     let result = utf8(&grade("election/two-sides").stdout);
     assert!(result.starts_with("ada\t") && !result.contains("\treached\t"), "{result}");
 
-    // Two files of one student count once.
+    // A student who submits two files is counted once.
     let (lab, variant, run) = breakable_variant();
     let goal = format!("{lab}:{variant}");
-    hand_in("ada/1.txt", &run);
-    hand_in("ada/2.txt", &run);
+    submit("ada/1.txt", &run);
+    submit("ada/2.txt", &run);
     assert!(utf8(&grade(&goal).stderr).contains("1 of 1 reached"));
 
     // Only Unix allows control characters in file names.

@@ -47,7 +47,7 @@ fn run_line(line: &str, folder: &Path, failures: &mut Vec<String>) -> bool {
         }
         _ => return false,
     };
-    // Upper-case words are placeholders, such as the id of a lab that the reader is writing.
+    // `LAB` is a placeholder, for example for the id of a lab that the reader is writing.
     if args.iter().any(|arg| arg.contains("LAB")) {
         return false;
     }

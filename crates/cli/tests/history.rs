@@ -68,7 +68,7 @@ fn runs(lab: &Lab) -> Vec<String> {
     variants.chain(rules).collect()
 }
 
-/// The monitors and the checker of complete histories share no code.
+/// The monitors and the checker of complete histories share no code, so each is an oracle for the other.
 #[test]
 fn verdicts_agree_with_the_monitors_of_every_lab() {
     let (mut violated, mut held) = (0, 0);

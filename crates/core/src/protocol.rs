@@ -20,7 +20,7 @@ impl<T: Clone + Debug + Eq + Ord + Hash + Serialize + Send + Sync + 'static> Pla
 pub trait Message: PlainData {
     /// Returns the message's conventional name, such as `RequestVote`. Must match its serde variant name.
     fn name(&self) -> &'static str;
-    /// Returns whether this is a response to another message. Responses are rendered hollow.
+    /// Returns whether this is a response to another message. Diagrams draw responses as hollow shapes.
     fn is_reply(&self) -> bool;
 }
 
@@ -278,14 +278,14 @@ impl<S> NodeConfig<S> {
     }
 }
 
-/// Supplies a node's clock and randomness. Implemented by the simulator, the search and the tests.
+/// Supplies a node's clock and randomness. Implemented by the simulator, the state-space search and the tests.
 pub trait Environment {
     /// Returns the node's wall-clock time in microseconds. The clock may be offset, drift or jump.
     fn now_us(&mut self) -> u64;
-    /// Samples a timer delay from the half-open `range_us`. A search does not branch on the result.
+    /// Samples a timer delay from the half-open `range_us`. A state-space search does not branch on the result.
     fn delay_us(&mut self, label: &'static str, range_us: Range<u64>) -> u64;
-    /// Returns a value in `0..count`, which a run samples and a search enumerates. `count` is small and
-    /// non-zero.
+    /// Returns a value in `0..count`. A simulation picks one at random, and a state-space search tries each.
+    /// `count` is small and non-zero.
     fn choose(&mut self, label: &'static str, count: u32) -> u32;
 }
 
@@ -332,8 +332,8 @@ impl<'a, P: Protocol> Effects<'a, P> {
         self.node_config.id
     }
 
-    /// Returns the node's wall-clock time in microseconds. A state machine that stores this value cannot be
-    /// searched.
+    /// Returns the node's wall-clock time in microseconds. Storing this value makes a state machine
+    /// unsuitable for state-space search.
     pub fn now_us(&mut self) -> u64 {
         self.env.now_us()
     }

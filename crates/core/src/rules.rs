@@ -39,11 +39,11 @@ pub const fn concat_rule_ids<const ALL: usize>(
 #[macro_export]
 macro_rules! rules {
     (
-        $(#[$about:meta])*
+        $(#[$attr:meta])*
         switchable { $($rule:ident = $id:literal,)* }
         descriptive { $($event:ident = $event_id:literal,)* }
     ) => {
-        $(#[$about])*
+        $(#[$attr])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "the lab describes each rule and cites its source")]
         pub enum Rule { $($rule,)* $($event,)* }

@@ -9,7 +9,7 @@ use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, 
 use crate::report::{Report, label, process_name};
 use crate::strings;
 
-/// Lengths in pixels.
+/// The margin around the drawing. This and the following lengths are in pixels.
 const MARGIN: f64 = 10.0;
 const ROW_HEIGHT: f64 = 28.0;
 const BAR_HEIGHT: f64 = 22.0;
@@ -20,11 +20,11 @@ const CAPTION_LINE_HEIGHT: f64 = 19.0;
 const FONT: TextStyle = TextStyle::mono(12.0);
 const CAPTION_FONT: TextStyle = TextStyle::sans(13.0);
 
-/// The most consecutive operations drawn.
+/// The maximum number of consecutive operations drawn.
 const MAX_CONSECUTIVE: usize = 100;
-/// The most operations drawn because they overlap the one that cannot be ordered.
+/// The maximum number of operations drawn because they overlap the one that cannot be ordered.
 const MAX_OVERLAPPING: usize = 50;
-/// The most possible values whose source is drawn.
+/// The maximum number of possible values for which the operation that wrote them is drawn.
 const MAX_SOURCES: usize = 12;
 
 /// The part of a history to draw: as many consecutive operations of one key as fit.
@@ -38,12 +38,12 @@ pub struct Window {
     pub is_end: bool,
 }
 
-/// A drawn window.
+/// The drawing of one window, with its legend and the adjacent windows.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Picture {
     /// The drawing. It is wider than requested only if the operations that explain a violation need the room.
     pub scene: Scene,
-    /// Sentences that say what the drawing shows.
+    /// The sentences of the legend.
     pub legend: Vec<String>,
     /// The bar of the operation that cannot be ordered.
     pub focus: Option<Rect>,
@@ -53,11 +53,11 @@ pub struct Picture {
     pub later: Option<Window>,
 }
 
-/// The part that an operation plays in explaining a violation.
+/// An operation's role in the explanation of a violation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
     Other,
-    /// It wrote or saw a possible value.
+    /// The operation wrote or read one of the violation's possible values.
     Source,
     Unordered,
 }
@@ -66,13 +66,14 @@ struct Bar<'a> {
     operation: &'a Operation,
     role: Role,
     label: String,
-    /// Pixels from the first event, before stretching.
+    /// The left edge in pixels from the first event, before the bars are stretched to fill the width.
     left: f64,
     right: f64,
 }
 
 impl Report {
-    /// Returns the window of the key with this index that ends at its violation, or else starts at its start.
+    /// Returns the initial window for the key with this index. It ends at the key's violation if there is one, and
+    /// otherwise starts at its first operation.
     pub fn window(&self, key: usize) -> Window {
         let end = self.unordered(key).and_then(|(_, index)| self.history.operations[index].completed);
         let position = end.map_or(0, |end| {
@@ -100,8 +101,8 @@ impl Report {
             |count| if window.is_end { position - count..position } else { position..position + count };
         let bars = |count| self.bars(&indices[range(count)], &evidence, lang);
         let available = MAX_CONSECUTIVE.min(if window.is_end { position } else { indices.len() - position });
-        let room = width.max(natural_width(&bars(0)));
-        let fitting = (1..=available).take_while(|&count| natural_width(&bars(count)) <= room).last();
+        let max_width = width.max(natural_width(&bars(0)));
+        let fitting = (1..=available).take_while(|&count| natural_width(&bars(count)) <= max_width).last();
         let count = fitting.unwrap_or(available.min(usize::from(evidence.is_empty())));
         let (bars, range) = (bars(count), range(count));
         let counts: [(&str, &str); 2] =

@@ -1,4 +1,4 @@
-//! Describes verdicts and errors in words.
+//! Localised descriptions of verdicts and errors.
 
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_history::{
@@ -7,12 +7,13 @@ use faultscope_history::{
 
 use crate::strings;
 
-/// The number of characters of a value shown in a bar, and in a sentence.
+/// The maximum number of characters of a value in a bar's label.
 const LABEL_CHARS: usize = 16;
+/// The maximum number of characters of a value in a sentence.
 const SENTENCE_CHARS: usize = 48;
-/// The number of characters kept of a prefix that all strings in a sentence share.
+/// The number of characters shown as context before the point at which the strings in a sentence differ.
 const CONTEXT_CHARS: usize = 12;
-/// The number of values or keys listed in a sentence.
+/// The maximum number of values or keys listed in a sentence.
 const MAX_LISTED: usize = 12;
 
 /// The origin of a history, which determines how its locations are written.
@@ -24,7 +25,7 @@ pub enum Origin {
     Run,
 }
 
-/// A checked history.
+/// A history with its verdict, ready to be explained and drawn.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Report {
     pub(crate) history: History,
@@ -64,7 +65,7 @@ impl Report {
         }
     }
 
-    /// Counts the operations by outcome, and the keys.
+    /// Formats the number of operations, in total and per outcome, and the number of keys.
     pub fn counts(&self, lang: Lang) -> String {
         let count = |outcome| self.history.count(outcome).to_string();
         let values: [(&str, &str); 5] = [
@@ -177,7 +178,7 @@ pub(crate) fn process_name(operation: &Operation) -> String {
 
 /// Formats an operation and its outcome, such as `read → 3` or `write 4 ?`.
 pub(crate) fn label(operation: &Operation, lang: Lang) -> String {
-    // The end of a string shows the latest appends.
+    // Keep the end of a string, because it shows the latest appends.
     let tail = |text: &str| {
         format!("{:?}", cut(text, text.chars().count().saturating_sub(LABEL_CHARS), LABEL_CHARS))
     };

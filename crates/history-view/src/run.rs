@@ -11,7 +11,7 @@ use faultscope_history::{Call, Event, History, Operation, Outcome, Value};
 /// The number of steps replayed by one call of [`RunHistory::advance`].
 const BATCH_STEPS: u64 = 4_096;
 
-/// A history that is being recovered. Its locations are steps.
+/// An incremental replay that recovers a run's history. Event locations are step numbers.
 pub struct RunHistory {
     /// The index of the property.
     property: usize,
@@ -23,7 +23,7 @@ pub struct RunHistory {
 
 impl RunHistory {
     /// Prepares to recover the history up to the property's violation, or else up to the last simulated step.
-    /// Returns `None` if the run has no property `id` that is about a history.
+    /// Returns `None` if the run has no property `id` that checks a history.
     pub fn new(session: &Session, id: &str) -> Option<Self> {
         let mut properties = session.properties().iter().enumerate();
         let (index, property) =
@@ -33,7 +33,7 @@ impl RunHistory {
         Some(Self { property: index, replayed: 0, last_step, commands: BTreeMap::new() })
     }
 
-    /// Replays a few thousand steps of the same session, and returns the history after the last.
+    /// Replays a few thousand steps of the same session, and returns the history once the replay is complete.
     pub fn advance(&mut self, session: &Session) -> Option<History> {
         let last = self.last_step.min(self.replayed + BATCH_STEPS);
         session.run().replay(self.replayed + 1, last, |state, step| {

@@ -168,7 +168,7 @@ fn time_porcupine<S: RegisterValue>(operations: &[Operation<Store<S>>]) -> Optio
     if result == CheckResult::Unknown {
         return None;
     }
-    // Without a timeout, it checks a single key without starting a thread.
+    // Without a timeout, `porcupine-rs` checks a single key without starting a thread.
     if time_ms < REPEAT_BELOW.as_secs_f64() * 1e3 {
         time_ms = time_ms.min(measure(|| porcupine_rs::check_operations(operations)).1);
     }
@@ -208,7 +208,7 @@ fn to_operations<S: RegisterValue>(
     operations
 }
 
-/// The content of a register: the number of a value, or a string.
+/// The content of a register: the index of an interned value, or a string.
 trait RegisterValue: Clone + Debug + Default + Eq + Hash + Send + Sync {
     fn with_suffix(&self, suffix: &str) -> Self;
 }

@@ -19,9 +19,9 @@ use crate::{History, Value};
 /// The default limit on work, in units of about one operation examined.
 pub const DEFAULT_BUDGET: u64 = 1_000_000_000;
 
-/// The work of one turn.
+/// The units of work that a search does per turn, before it yields to the next key.
 const TURN: u64 = 50_000;
-/// The size of the memo tables of all keys together, in 64-bit words.
+/// The maximum size of the memo tables of all keys together, in 64-bit words.
 const MAX_MEMO_WORDS: usize = 1 << 24;
 
 /// The result of a check.
@@ -40,7 +40,7 @@ pub enum Verdict {
 pub struct Violation {
     /// The refuted key.
     pub key: Value,
-    /// The index of a read or cas that cannot be ordered.
+    /// The index in the history of a read or cas that cannot be ordered, if one was identified.
     pub operation: Option<usize>,
     /// Whether the key's history is known to be linearizable until just before that operation completes.
     pub is_first: bool,
@@ -60,19 +60,19 @@ pub fn check(history: &History, budget: u64) -> Verdict {
     }
 }
 
-/// A check in progress.
+/// An incremental linearizability check, for callers that must not block.
 pub struct Checker<'a> {
     history: &'a History,
     budget: u64,
     work: u64,
-    /// The operations of the keys that have not had a turn.
+    /// The operation indices of each key whose search has not started.
     unstarted: std::vec::IntoIter<Vec<usize>>,
     undecided: VecDeque<(Register<'a>, Search)>,
     explainer: Option<Explainer<'a>>,
 }
 
 impl<'a> Checker<'a> {
-    /// Prepares the same check as [`check`].
+    /// Creates a checker with a `budget` in units of work. Its verdict is the same as that of [`check`].
     pub fn new(history: &'a History, budget: u64) -> Self {
         let unstarted = history.operations_by_key().into_iter();
         Self { history, budget, work: 0, unstarted, undecided: VecDeque::new(), explainer: None }

@@ -1,8 +1,8 @@
 //! Reads histories of register and key-value operations, and checks them for linearizability (Herlihy and
 //! Wing 1990).
 //!
-//! [`read()`] accepts Jepsen's EDN, JSON and text logs, and Faultscope's JSON Lines. [`check()`] decides a complete
-//! history and explains a violation. [`Reader`] and [`Checker`] do the same work in short slices.
+//! [`read()`] accepts Jepsen's EDN, JSON and text logs, and Faultscope's JSON Lines. [`check()`] decides a
+//! complete history and explains a violation. [`Reader`] and [`Checker`] do the same work incrementally.
 //!
 //! ```
 //! use faultscope_history::{DEFAULT_BUDGET, Value, Verdict, check, read};

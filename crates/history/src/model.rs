@@ -47,7 +47,8 @@ pub enum Call {
         /// The new value.
         to: Value,
     },
-    /// A cas that changed nothing and reported that the value was not this one. Jepsen's `:fail` reports less.
+    /// A compare-and-set that changed nothing because the register did not hold this value. Unlike Jepsen's
+    /// `:fail`, it counts as an observation.
     Mismatch(Value),
     /// Appends to a string. All other values of the key must be [`Value::Text`].
     Append(String),
@@ -69,7 +70,7 @@ pub enum Outcome {
 pub struct Event {
     /// The position in real-time order: unique within the history, from 1 to `u32::MAX - 1`.
     pub order: u32,
-    /// The line of the file, or the step of the run.
+    /// The line number in the file, or the step number in the run.
     pub location: u64,
 }
 

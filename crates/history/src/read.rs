@@ -29,7 +29,7 @@ pub struct ReadError {
 /// The kinds of [`ReadError`]. Strings are short excerpts of the input.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadErrorKind {
-    /// There is no client operation. The line is meaningless.
+    /// There is no client operation. The error's line number is meaningless.
     #[error("no client operations")]
     Empty,
     /// The text is not valid EDN or JSON.
@@ -129,7 +129,7 @@ fn excerpt(text: &str) -> String {
 /// Reads a history in any supported format.
 ///
 /// # Errors
-/// Returns the first reason why the text is not a history of registers or of a key-value store.
+/// Returns the first error if the text is not a valid history of registers or of a key-value store.
 pub fn read(text: &str) -> Result<History, ReadError> {
     let mut reader = Reader::new(text);
     loop {
@@ -139,7 +139,7 @@ pub fn read(text: &str) -> Result<History, ReadError> {
     }
 }
 
-/// The unread part of a text, and its line.
+/// The unread part of a text, and the number of the line on which it starts.
 struct Cursor<'a> {
     rest: &'a str,
     line: u64,
@@ -171,7 +171,7 @@ enum Format {
     Log(log::LogParser),
 }
 
-/// A history that is being read.
+/// An incremental parser of a history, for callers that must not block.
 pub struct Reader<'a> {
     cursor: Cursor<'a>,
     format: Format,
@@ -181,7 +181,7 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Prepares to read the same history as [`read`].
+    /// Creates a reader for `text` and detects its format. The result is the same as that of [`read`].
     pub fn new(text: &'a str) -> Self {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let mut cursor = Cursor { rest: text, line: 1 };

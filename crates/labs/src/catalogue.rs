@@ -33,7 +33,7 @@ pub struct LabSummary {
     pub title: LocalizedText,
     /// A one-sentence description.
     pub summary: LocalizedText,
-    /// A description of what makes the protocol fail.
+    /// The failure scenario, phrased to follow "Broken by".
     pub broken_by: LocalizedText,
     /// The number of variants.
     pub variant_count: usize,
@@ -85,7 +85,7 @@ static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 /// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
 pub static CODING_LAB: LabSummary = LabSummary::from_lab(&crate::playground::LAB, "echo");
 
-/// The coding lab, and the download of the interpreter that it needs.
+/// The coding lab, and a future that loads the JavaScript interpreter that it needs.
 type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
 
 /// Returns [`LABS`] and the coding lab.
@@ -101,7 +101,8 @@ pub fn all_summaries() -> impl Iterator<Item = &'static LabSummary> {
 
 macro_rules! catalogue {
     ($($name:ident: $first:literal,)*) => {
-        /// The labs with built-in protocols, in home page order. Not available on the web, where it would defeat lazy loading.
+        /// The labs with built-in protocols, in home page order. Not available on the web, where it would
+        /// defeat lazy loading.
         #[cfg(not(target_family = "wasm"))]
         pub static LABS: &[&Lab] = &[$(&crate::$name::LAB),*];
 
@@ -207,7 +208,7 @@ pub fn unknown_lab_error(id: &str) -> OpenError {
     OpenError::UnknownLab(id.to_owned(), all_summaries().map(|lab| lab.id).collect())
 }
 
-/// Opens a plain or packed run spec at its cursor, or at the start if it has none.
+/// Opens a plain or compressed run spec at its cursor, or at the start if it has none.
 ///
 /// # Errors
 /// Returns an [`OpenError`] that describes and locates the problem in the spec.

@@ -32,7 +32,7 @@ pub use catalogue::{ChunkLoadError, LAB_SUMMARIES, LabSummary, bench, lab, open,
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::{LABS, all_labs};
 
-/// Simulations run 10 to 20% faster with this allocator than with glibc's.
+/// The allocator for tests. Simulations run 10 to 20% faster with it than with glibc's.
 #[cfg(test)]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

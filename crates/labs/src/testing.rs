@@ -103,7 +103,7 @@ pub(crate) fn visit_forwards_and_backwards(spec: &str, until_us: u64, mut visit:
     }
 }
 
-/// Returns the texts that a desktop-sized diagram draws for a node, or those that belong to none.
+/// Returns the labels that a desktop-sized diagram draws for `owner`. With `None`, returns those of no node.
 pub(crate) fn node_labels(session: &Session, owner: impl Into<Option<NodeId>>) -> Vec<String> {
     let target = owner.into().map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
     let now_us = session.now_us();

@@ -47,7 +47,7 @@ pub const QUICKJS: Package = Package {
     index_html: None,
 };
 
-/// The code editor.
+/// The CodeMirror editor, used by the playground.
 pub const CODEMIRROR: Package = Package {
     name: "codemirror",
     version: "5.65.21",

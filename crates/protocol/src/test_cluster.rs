@@ -195,7 +195,7 @@ impl Environment for TestEnvironment<'_> {
 }
 
 impl<P: Protocol, W: TestOracle<P> + Default> TestCluster<P, W> {
-    /// Boots servers n1, n2, … from `(count, role)` pairs, and clients c1, c2, ….
+    /// Boots servers numbered from n1, with roles given as `(count, role)` pairs, and clients numbered from c1.
     pub(crate) fn new(params: P::Params, roles: &[(u16, u8)], clients: u16) -> Self {
         let roles: Vec<u8> = roles.iter().flat_map(|&(count, role)| (0..count).map(move |_| role)).collect();
         let servers: Vec<NodeId> = (1..=roles.len() as u16).map(n).collect();
@@ -574,7 +574,7 @@ impl<P: Protocol, W: TestOracle<P>> TestCluster<P, W> {
         }
     }
 
-    /// Emits the held effects whose write barrier is durable.
+    /// Emits the held effects whose preceding forced writes are durable.
     fn release_held_effects(&mut self, id: NodeId) {
         while let Some(node) = self.nodes.get_mut(&id)
             && let Some((_, effect)) = {

@@ -7,7 +7,7 @@ use crate::instance::{Export, Instance, Trap};
 
 const RUNTIME_SOURCE: &str = include_str!("runtime.js");
 const MAX_HEAP_BYTES: i32 = 16 << 20;
-/// Small enough for QuickJS to report an overflow before a browser's own stack runs out.
+/// The stack limit. It is small enough for QuickJS to report an overflow before a browser's own stack runs out.
 const MAX_STACK_BYTES: i32 = 160 << 10;
 /// The end of the module's stack, where its data and heap begin.
 const STACK_TOP: u32 = 1 << 20;
@@ -33,7 +33,7 @@ struct RuntimeApi {
     flush: Handle,
     describe: Handle,
     inspect: Handle,
-    /// Space for the argument list of a call.
+    /// The address of a buffer for a call's argument list.
     arguments: i32,
 }
 
@@ -137,7 +137,7 @@ impl Interpreter {
             Err(Abort::Exception(exception)) => {
                 let mut call = |function, argument| {
                     instance.call(Export::SetFuel, &[DESCRIPTION_FUEL])?;
-                    // The heap may be full.
+                    // Raise the limit, because the heap may be full.
                     instance.call(Export::SetMemoryLimit, &[2 * MAX_HEAP_BYTES])?;
                     call_for_text(instance, api, function, argument)
                 };

@@ -11,16 +11,18 @@ use serde_json::json;
 use crate::effect::{Effect, Failure, FailureKind};
 use crate::interpreter::{Execution, Interpreter};
 
-/// The fuel that a node starts with and can save up. One unit is about one bytecode instruction.
+/// A node's initial and maximum fuel. One unit is about one bytecode instruction.
 const MAX_FUEL: i32 = 30_000_000;
 /// The fuel that a node gains per microsecond of virtual time. A limit per handler alone would not stop a storm of
 /// messages from freezing the page.
 const FUEL_PER_US: u64 = 20;
-/// The cost of the simulator's work for each handler, each effect and each byte of output.
+/// The fuel charged per handler call, to account for the simulator's own work.
 const HANDLER_FUEL: i32 = 5_000;
+/// The fuel charged per effect.
 const EFFECT_FUEL: i32 = 2_000;
+/// The fuel charged per byte of output.
 const OUTPUT_BYTE_FUEL: i32 = 2;
-/// The fuel for displaying a node's state.
+/// The fuel limit for serialising a node's state for display.
 const INSPECTION_FUEL: i32 = 5_000_000;
 /// The number of interpreters kept per thread and purpose: enough for two runs of the largest cluster.
 const MAX_INTERPRETERS: usize = 20;
@@ -29,7 +31,7 @@ const MAX_INTERPRETERS: usize = 20;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Program(Arc<str>);
 
-/// The circumstances in which a node starts.
+/// The inputs with which a node boots.
 #[derive(Clone, Copy, Debug)]
 pub struct BootParams<'a> {
     /// The node's id.
@@ -94,11 +96,13 @@ type Pool = Vec<(Arc<Entry>, Interpreter)>;
 
 thread_local! {
     static EXECUTORS: RefCell<Pool> = const { RefCell::new(Vec::new()) };
-    /// Separate from the executors, so that looking at a node cannot affect the run.
+    /// The interpreters that serialise state for display. They are separate so that inspection cannot affect a
+    /// run.
     static INSPECTORS: RefCell<Pool> = const { RefCell::new(Vec::new()) };
 }
 
-/// Removes an interpreter from the pool and brings it to `target`. Without a target, its state is arbitrary.
+/// Removes an interpreter from the pool and replays inputs until it reaches `target`. Without a target, its state
+/// is arbitrary.
 fn take_interpreter(pool: &mut Pool, target: Option<&Arc<Entry>>) -> Option<Interpreter> {
     let mut missing = Vec::new();
     let mut position = None;
@@ -198,7 +202,7 @@ impl Process {
                 failure: Some(FailureKind::Internal.into()),
             },
         };
-        let (effects, remaining, failure) = settle(execution, available);
+        let (effects, remaining, failure) = collect_effects(execution, available);
         let mut hasher = DefaultHasher::new();
         (parent.map(|parent| parent.hash).ok_or(program), &input).hash(&mut hasher);
         let entry = Arc::new(Entry {
@@ -221,7 +225,7 @@ impl Process {
 }
 
 /// Parses an execution's effects and charges for them. Returns them with the remaining fuel and any failure.
-fn settle(
+fn collect_effects(
     Execution { output, fuel, mut failure }: Execution,
     available: i32,
 ) -> (Vec<Effect>, i32, Option<Failure>) {

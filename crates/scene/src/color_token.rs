@@ -52,7 +52,7 @@ pub enum ColorToken {
     Hatch,
     /// The line between two nodes.
     Link,
-    /// A small neutral mark, such as ten idle keys.
+    /// A small neutral mark, such as a de-emphasised message.
     Dot,
     /// The background of a filled button.
     Key,

@@ -21,7 +21,7 @@ impl Scene {
     }
 }
 
-/// A candidate's rank, lowest best: whether it is a link, then its distance plus any penalty.
+/// A candidate's sort key: whether it is a link, then its distance in pixels plus any penalty. The lowest wins.
 type HitRank = (bool, f64);
 
 /// Returns the mark's rank, or `None` if it is too far away.

@@ -39,7 +39,7 @@ pub enum Icon {
     Bed,
 }
 
-/// The way one part of an icon uses its mark's style.
+/// The paint mode of one part of an icon, which determines how the mark's colours apply to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IconPaint {
     /// Only stroked.

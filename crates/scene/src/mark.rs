@@ -199,8 +199,8 @@ pub const HATCH_PITCH: f64 = 6.0;
 /// Width in pixels of the lines of a hatch.
 pub const HATCH_WIDTH: f64 = 1.5;
 
-/// The paint of a mark. Shapes are painted in the order fill, hatching, stroke, and text in the order halo,
-/// fill.
+/// The colours, stroke and opacity of a mark. Shapes are painted in the order fill, hatching, stroke, and text in
+/// the order halo, fill.
 ///
 /// A mark with no fill, hatching or stroke is invisible but is hit-tested as if filled, which makes it usable
 /// as a touch target.
@@ -323,7 +323,7 @@ impl Style {
 pub struct Mark {
     /// The geometry and position.
     pub shape: Shape,
-    /// The paint.
+    /// The colours, stroke and opacity.
     pub style: Style,
     /// The object that a click selects.
     pub hit_target: HitTarget,

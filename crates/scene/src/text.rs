@@ -218,7 +218,8 @@ fn advance(character: char, weight: Weight, family: FontFamily) -> u16 {
     }
 }
 
-/// Returns the widest advance in any font. A fallback font may be used, so family and weight are ignored.
+/// Returns a non-ASCII character's widest advance in any font, in thousandths of an em. A fallback font may be
+/// used, so family and weight are ignored.
 fn non_ascii_advance(character: char) -> u16 {
     match character {
         '\u{0300}'..='\u{036F}' | '\u{200B}'..='\u{200F}' | '\u{FE00}'..='\u{FE0F}' => 0,
@@ -241,7 +242,8 @@ fn non_ascii_advance(character: char) -> u16 {
     }
 }
 
-/// Sans, weight 400: the widest of DejaVu Sans, Noto Sans CJK, and Liberation Sans, which has the widths of Arial and
+/// Glyph advance widths of the printable ASCII characters (32 to 126) in regular sans-serif, in thousandths of an
+/// em. Each is the widest among DejaVu Sans, Noto Sans CJK, and Liberation Sans, which has the widths of Arial and
 /// Helvetica.
 #[rustfmt::skip]
 static SANS: [u16; 95] = [
@@ -253,7 +255,8 @@ static SANS: [u16; 95] = [
     635, 635, 412, 521, 393, 634, 592, 818, 592, 592, 525, 637, 337, 637, 838,
 ];
 
-/// Sans, weight 600: the widest of the bold faces, since browsers substitute bold for a missing semibold.
+/// Glyph advance widths like `SANS`, for weight 600. Each is the widest among the bold faces, since browsers
+/// substitute bold for a missing semibold.
 #[rustfmt::skip]
 static SANS_BOLD: [u16; 95] = [
     349, 457, 574, 838, 696, 1002, 873, 325, 458, 458, 523, 838, 380, 416, 380, 387,
@@ -264,7 +267,8 @@ static SANS_BOLD: [u16; 95] = [
     716, 716, 494, 596, 479, 712, 652, 924, 646, 652, 583, 712, 366, 712, 838,
 ];
 
-/// Serif, weight 400: the widest of DejaVu Serif, Noto Serif CJK and Liberation Serif.
+/// Glyph advance widths like `SANS`, for regular serif. Each is the widest among DejaVu Serif, Noto Serif CJK and
+/// Liberation Serif.
 #[rustfmt::skip]
 static SERIF: [u16; 95] = [
     318, 402, 460, 838, 637, 951, 891, 275, 391, 391, 500, 838, 327, 346, 327, 352,
@@ -275,7 +279,7 @@ static SERIF: [u16; 95] = [
     641, 641, 479, 514, 402, 653, 565, 856, 564, 565, 527, 637, 337, 637, 838,
 ];
 
-/// Serif, weight 600: the widest of the bold faces.
+/// Glyph advance widths like `SERIF`, for weight 600. Each is the widest among the bold faces.
 #[rustfmt::skip]
 static SERIF_BOLD: [u16; 95] = [
     349, 439, 556, 838, 696, 1000, 903, 307, 474, 474, 523, 838, 349, 416, 349, 400,
@@ -296,7 +300,7 @@ mod tests {
         assert!(bound <= measured_em * 1.15 + 0.1, "{content}: {bound} is far more than {measured_em}");
     }
 
-    /// Measured in Chromium with DejaVu, the widest of the families for Latin letters.
+    /// The reference widths were measured in Chromium with DejaVu, the widest of the families for Latin letters.
     #[test]
     fn width_bounds_are_safe_and_tight() {
         check_width("RequestVote T3", Weight::Regular, FontFamily::Sans, 7.853);

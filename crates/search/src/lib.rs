@@ -23,7 +23,8 @@ use faultscope_core::collections::sort_by_key;
 pub use normalize::is_han;
 use normalize::{normalize, normalize_fields};
 
-/// For a document's names, topics, keywords and text: the score per match, and the most matches that count.
+/// The score per match and the maximum number of matches counted, for a document's names, topics, keywords and
+/// text in that order.
 const FIELD_WEIGHTS: [(usize, usize); 4] = [(600, 1), (300, 1), (5, 1), (50, 6)];
 /// The extra score of a document with a name that equals the query.
 const EXACT_NAME_BONUS: usize = 350;
@@ -148,7 +149,8 @@ pub fn count_mentions(text: &str, phrase: &str) -> usize {
     if phrase.trim().is_empty() { 0 } else { normalize(text).matches(&phrase).count() }
 }
 
-/// Lets a pattern's last word match longer words. A half-typed "ing" is dropped, as the index has none.
+/// Lets a pattern's last word match longer words. A partly typed "-ing" ending is removed, because the index holds
+/// only stems.
 fn as_prefix(pattern: &str) -> String {
     let pattern = pattern.trim_end();
     let stem = pattern.strip_suffix("in").or_else(|| pattern.strip_suffix('i'));

@@ -313,12 +313,12 @@ impl Action {
             | Self::Loss { links, .. }
             | Self::Duplication { links, .. }
             | Self::Reordering { links, .. } => links.nodes(),
-            Self::Delay { message: name, .. }
-            | Self::Drop(name)
-            | Self::Hold(name)
-            | Self::Release(name)
-            | Self::Deliver(name)
-            | Self::Duplicate(name) => vec![name.from, name.to],
+            Self::Delay { message: id, .. }
+            | Self::Drop(id)
+            | Self::Hold(id)
+            | Self::Release(id)
+            | Self::Deliver(id)
+            | Self::Duplicate(id) => vec![id.from, id.to],
             _ => self.node().into_iter().collect(),
         }
     }

@@ -171,17 +171,17 @@ fn parse_node_action(verb: &str, arguments: &[&str]) -> Option<Action> {
 }
 
 fn parse_message_action(verb: &str, arguments: &[&str]) -> Option<Action> {
-    let (name, rest) = match arguments {
+    let (id, rest) = match arguments {
         [endpoints, ordinal, rest @ ..] => (parse_message_id(endpoints, ordinal)?, rest),
         _ => return None,
     };
     Some(match (verb, rest) {
-        ("drop", []) => Action::Drop(name),
-        ("hold", []) => Action::Hold(name),
-        ("release", []) => Action::Release(name),
-        ("deliver", []) => Action::Deliver(name),
-        ("duplicate", []) => Action::Duplicate(name),
-        ("delay", [by]) => Action::Delay { message: name, by_us: parse_time_us(by).ok()? },
+        ("drop", []) => Action::Drop(id),
+        ("hold", []) => Action::Hold(id),
+        ("release", []) => Action::Release(id),
+        ("deliver", []) => Action::Deliver(id),
+        ("duplicate", []) => Action::Duplicate(id),
+        ("delay", [by]) => Action::Delay { message: id, by_us: parse_time_us(by).ok()? },
         _ => return None,
     })
 }
@@ -304,11 +304,11 @@ impl Display for Action {
             }
             Self::Restore => f.write_str("restore"),
             Self::RepairAll => f.write_str("mend"),
-            Self::Drop(name) => write!(f, "drop.{name}"),
-            Self::Hold(name) => write!(f, "hold.{name}"),
-            Self::Release(name) => write!(f, "release.{name}"),
-            Self::Deliver(name) => write!(f, "deliver.{name}"),
-            Self::Duplicate(name) => write!(f, "duplicate.{name}"),
+            Self::Drop(id) => write!(f, "drop.{id}"),
+            Self::Hold(id) => write!(f, "hold.{id}"),
+            Self::Release(id) => write!(f, "release.{id}"),
+            Self::Deliver(id) => write!(f, "deliver.{id}"),
+            Self::Duplicate(id) => write!(f, "duplicate.{id}"),
             Self::Delay { message, by_us } => write!(f, "delay.{message}.{by_us}"),
             Self::Manual => f.write_str("manual"),
             Self::Automatic => f.write_str("automatic"),

@@ -18,7 +18,7 @@ pub struct StableHasher {
     bytes: u64,
 }
 
-/// The encoded size of a length prefix.
+/// The encoded size of a length prefix, in bytes.
 const LENGTH_BYTES: u64 = 4;
 
 const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;

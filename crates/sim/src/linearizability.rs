@@ -56,7 +56,8 @@ struct PendingCall<A> {
     is_abandoned: bool,
 }
 
-/// An object state, and the results owed to pending calls that have taken effect, sorted by call id.
+/// An object state, and the results that pending calls must return because they have taken effect, sorted by call
+/// id.
 type Configuration<M> = (<M as Model>::State, Vec<(u64, <M as Model>::Output)>);
 
 /// The live configurations, each with the minimal sets of abandoned calls that were applied to reach it.

@@ -37,8 +37,8 @@ pub enum Observation {
     /// An obligation is outstanding until the next [`Observation::Held`]. Only for
     /// [`PropertyKind::Eventually`].
     Pending,
-    /// Like [`Observation::Pending`], but part of a finite amount of work was just done, so the time allowed
-    /// for the rest starts anew.
+    /// Like [`Observation::Pending`], but the step completed part of a finite amount of work, which restarts the
+    /// deadline for the rest.
     Progress,
     /// The check was abandoned after exploring this many states. The monitor is not called again.
     LimitExceeded(u32),
@@ -64,7 +64,7 @@ fn to_evidence(values: &[(&'static str, &dyn ToString)]) -> Evidence {
 pub trait Monitor: Send + Sync {
     /// Examines the world after a step.
     fn observe(&mut self, world: &World, step: &Step) -> Observation;
-    /// Describes what an *eventually* property is still waiting for, if the monitor can tell.
+    /// Describes the outstanding obligation of an *eventually* property, if the monitor tracks it.
     fn obligation(&self) -> Option<Evidence> {
         None
     }
@@ -83,7 +83,8 @@ pub trait Monitor: Send + Sync {
     }
 }
 
-/// A monitor that can tell which operations it checks. Monitors keep no history, so it is replayed on demand.
+/// A monitor that can report the operations it checks. Monitors store no history, so it is recovered by replaying
+/// the run.
 pub trait HistorySource {
     /// Returns what the step just taken adds to the history, in a type that a higher layer defines.
     fn event(&self, step: &Step) -> Option<Box<dyn Any>>;
@@ -160,11 +161,11 @@ impl MonitorStatus {
     }
 }
 
-/// Computes the [`crate::stable_hash`] of the server state that properties read. Most steps, such as
-/// heartbeats and timer resets, leave it unchanged.
+/// A function that computes a digest: the [`crate::stable_hash`] of the server state that properties read. Most
+/// steps, such as heartbeats and timer resets, leave it unchanged.
 pub type NodeDigestFn = fn(&Node) -> u64;
 
-/// Skips properties that have a [`NodeDigestFn`] on steps that leave the digest unchanged. Holds each
+/// A filter that skips properties with a [`NodeDigestFn`] on steps that leave the digest unchanged. It holds each
 /// server's latest digest, indexed by server number.
 #[derive(Clone, Default)]
 pub(crate) struct ChangeFilter(Vec<Option<u64>>);
@@ -370,7 +371,7 @@ impl Property {
         matches!(self.status, MonitorStatus::LimitExceeded { .. })
     }
 
-    /// Returns the source of the history that the property is about, if it is about one.
+    /// Returns the source of the operation history that the property checks, if it checks one.
     pub fn history_source(&self) -> Option<&dyn HistorySource> {
         self.monitor.history_source()
     }

@@ -14,7 +14,7 @@ use crate::network::{Latency, LatencyDistribution, LinkSelector};
 pub struct Nemesis {
     /// The seed of the schedule.
     pub seed: u64,
-    /// The kinds to choose from. If empty, no faults are generated.
+    /// The fault kinds to choose from. If empty, no faults are generated.
     pub kinds: Vec<FaultKind>,
     /// The interval in which faults may start, in microseconds.
     pub window_us: Range<u64>,
@@ -39,8 +39,8 @@ const DEFAULT_GAP_US: Range<u64> = 20_000..400_000;
 /// One in this many pauses and latency faults outlasts every timeout. The rest stay short, so that there is
 /// progress to disrupt.
 const LONG_FAULT_ONE_IN: usize = 3;
-/// The maximum length of a long fault, as a multiple of the longest timeout. Timeouts can chain, as a grace
-/// period follows a session.
+/// The maximum length of a long fault, as a multiple of the longest timeout. Timeouts can run back to back, as
+/// when a grace period follows a session's expiry.
 const MAX_TIMEOUT_MULTIPLE: u64 = 3;
 
 impl Nemesis {
@@ -312,7 +312,7 @@ impl FaultGenerator<'_> {
     }
 
     fn degrade_links(&mut self, kind: FaultKind, at_us: u64, end_us: u64) {
-        let parts_ppm = self.in_range(&(10_000..300_000)) as u32;
+        let fault_ppm = self.in_range(&(10_000..300_000)) as u32;
         let links = LinkSelector::All;
         let set = |probability_ppm| match kind {
             FaultKind::Loss => Action::Loss { links, probability_ppm },
@@ -326,7 +326,7 @@ impl FaultGenerator<'_> {
             _ => network.reorder_ppm,
         };
         if self.try_reserve(kind, None, at_us, end_us) {
-            self.schedule_fault(at_us, set(parts_ppm), end_us, set(baseline_ppm));
+            self.schedule_fault(at_us, set(fault_ppm), end_us, set(baseline_ppm));
         }
     }
 

@@ -56,11 +56,13 @@ pub struct Latency {
     pub range_us: Range<u64>,
 }
 
-/// The cap on tail samples, in range widths. At most about one sample in a million would exceed it.
+/// The cap on a sample's excess over the minimum latency, in multiples of the range's width. At most about one
+/// sample in a million would exceed it.
 const MAX_TAIL_WIDTHS: u64 = 1_000;
-/// The multiple of the mean latency that an outlier exceeds. About one heavy-tailed sample in a thousand does.
+/// The outlier threshold, as a multiple of the mean latency. About one heavy-tailed sample in a thousand exceeds
+/// it.
 const OUTLIER_FACTOR: u64 = 32;
-/// The latency that an outlier also exceeds, in microseconds.
+/// The latency up to which a sample is never an outlier, in microseconds.
 const MIN_OUTLIER_US: u64 = 1_000_000;
 
 impl Latency {
@@ -189,7 +191,7 @@ pub struct InFlightMessage {
     pub outcome: DeliveryOutcome,
     /// Whether an action has held the message until it is released.
     pub held: bool,
-    /// Whether the message has arrived and is queued at a paused node.
+    /// Whether the message has arrived and is queued at a paused or busy node.
     pub waiting: bool,
     /// Whether an action, rather than the run's config alone, determined its latency, or the latency is an outlier.
     pub(crate) is_delayed: bool,
@@ -250,7 +252,7 @@ pub(crate) struct OutgoingLink {
     pub(crate) to: NodeId,
     /// The number of messages sent, which is also the counter of the link's random streams.
     pub(crate) sent: u64,
-    /// The latest scheduled arrival, used by FIFO links.
+    /// The latest scheduled arrival time. On a FIFO link, the next message arrives no earlier.
     pub(crate) last_arrival_us: u64,
     /// Per-link overrides, boxed because most links have none.
     pub(crate) overrides: Option<Box<LinkConfig>>,
@@ -375,7 +377,7 @@ pub(crate) fn link_stream_id(from: NodeId, to: NodeId) -> u64 {
     (1 << 32) | (u64::from(from.code()) << 16) | u64::from(to.code())
 }
 
-/// The estimated heap size of a message body.
+/// The estimated heap size of a message body, in bytes.
 const BODY_BYTES: usize = 96;
 
 /// The in-flight messages, stored in a slab so that queue events can refer to them by slot.

@@ -32,7 +32,7 @@ pub struct ClockSkew {
     pub offset_us: i64,
     /// The drift in parts per million; positive is fast. It also applies to timers.
     pub rate_ppm: i32,
-    /// The virtual time at which this skew took effect.
+    /// The virtual time at which this skew took effect, in microseconds.
     pub since_us: u64,
 }
 
@@ -90,9 +90,9 @@ pub struct DiskConfig {
 pub struct ArmedTimer {
     pub(crate) slot: TimerSlot,
     pub(crate) generation: u32,
-    /// The virtual time at which the timer was set.
+    /// The virtual time at which the timer was set, in microseconds.
     pub set_us: u64,
-    /// The virtual time at which the timer expires.
+    /// The virtual time at which the timer expires, in microseconds.
     pub fires_us: u64,
 }
 
@@ -103,9 +103,9 @@ pub struct PendingWrite {
     pub id: u64,
     /// Whether later outputs wait until the write is durable.
     pub force: bool,
-    /// The virtual time at which the write was issued.
+    /// The virtual time at which the write was issued, in microseconds.
     pub issued_us: u64,
-    /// The virtual time at which the write becomes durable.
+    /// The virtual time at which the write becomes durable, in microseconds.
     pub durable_at_us: u64,
     /// Whether an action had overridden the disk's config when the write was issued.
     pub(crate) is_delayed: bool,
@@ -121,10 +121,11 @@ pub(crate) enum HeldOutput {
     Note(Payload),
 }
 
-/// The bytes of machine and durable state that a snapshot is assumed not to share, beyond those that the protocol
-/// reports. Machines keep growing data in persistent structures. The labs' `memory` test checks these estimates.
+/// The estimated bytes of machine and durable state that each snapshot of a node adds, beyond those that the
+/// protocol reports. It is a constant because machines keep data that grows in persistent data structures. The
+/// labs' `memory` test checks these estimates.
 const MACHINE_BYTES: usize = 2_048;
-/// The bytes that the state in a pending write is assumed not to share with the next write.
+/// The estimated bytes of stable state that a pending write does not share with the next write.
 const WRITE_BYTES: usize = 512;
 
 /// A node's position in the random stream for one label.
@@ -166,7 +167,7 @@ pub(crate) struct ChoiceLog {
 }
 
 impl ChoiceLog {
-    /// Creates a log that records.
+    /// Creates an empty log with recording enabled.
     pub(crate) fn recording() -> Self {
         Self { is_recording: true, ..Self::default() }
     }
@@ -184,11 +185,11 @@ impl ChoiceLog {
 pub struct Node {
     /// The node's id.
     pub id: NodeId,
-    /// The node's rack or site.
+    /// The 0-based index of the node's rack or site.
     pub zone: u16,
     /// The lifecycle state.
     pub status: Status,
-    /// The virtual time of the last status change.
+    /// The virtual time of the last status change, in microseconds.
     pub since_us: u64,
     /// The deviation of the node's clock from virtual time.
     pub clock: ClockSkew,

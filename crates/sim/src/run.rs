@@ -40,7 +40,8 @@ const MAX_SNAPSHOT_BYTES: usize = 40 << 20;
 /// The minimum number of steps between snapshots. More frequent snapshots would cost more time than they
 /// save.
 const MIN_SNAPSHOT_INTERVAL: u64 = 512;
-/// The number of steps between freeing two evicted snapshots. All are freed well before the next eviction.
+/// The interval, in steps, at which evicted snapshots are freed one at a time. All are freed well before the next
+/// eviction.
 const FREE_INTERVAL: u64 = 16;
 
 /// An execution that supports stepping, seeking and adding actions.
@@ -70,7 +71,7 @@ pub struct Run {
     config: Arc<SimConfig>,
     actions: Vec<ScheduledAction>,
     index: StepIndex,
-    /// Reference-counted so that branches can share them.
+    /// The periodic snapshots, oldest first. They are reference-counted so that branches can share them.
     snapshots: Vec<Arc<SimState>>,
     snapshot_bytes: usize,
     /// Evicted snapshots, freed gradually because freeing them all at once would stall a large simulation.
@@ -160,7 +161,7 @@ impl Run {
         self.play_into(until_us, &mut step, &mut EffectList::new())
     }
 
-    /// Executes at most `max_steps` steps up to `until_us` and returns their number.
+    /// Executes at most `max_steps` steps up to `until_us` and returns how many it executed.
     pub fn play_until(&mut self, until_us: u64, max_steps: u64) -> u64 {
         let mut step = Step::default();
         let mut effects = EffectList::new();
@@ -424,7 +425,7 @@ impl Run {
     }
 }
 
-/// The size that a recorder is expected to stay within.
+/// The assumed maximum size of a recorder, in bytes.
 const RECORDER_BYTES: usize = 8 << 10;
 
 impl SimState {

@@ -76,7 +76,7 @@ pub struct RunSpec {
     pub manual: bool,
     /// The actions, sorted by time.
     pub actions: Vec<ScheduledAction>,
-    /// The cursor's step.
+    /// The step number at which the cursor is placed.
     pub cursor: Option<u64>,
     /// The ids of the open panels, as defined by the web app.
     pub panels: Vec<String>,

@@ -33,24 +33,24 @@ impl Debug for Payload {
 
 impl Payload {
     fn message<M: Message>(body: M) -> Self {
-        Self(Arc::new(TaggedValue(body, PhantomData::<AsMessage>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<MessageTag>)))
     }
 
     /// Wraps a command.
     pub fn command<C: Command>(body: C) -> Self {
-        Self(Arc::new(TaggedValue(body, PhantomData::<AsCommand>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<CommandTag>)))
     }
 
     fn reply<R: Reply>(body: R) -> Self {
-        Self(Arc::new(TaggedValue(body, PhantomData::<AsReply>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<ReplyTag>)))
     }
 
     fn note<N: Note>(body: N) -> Self {
-        Self(Arc::new(TaggedValue(body, PhantomData::<AsNote>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<NoteTag>)))
     }
 
     fn stable<S: PlainData>(body: S) -> Self {
-        Self(Arc::new(TaggedValue(body, PhantomData::<AsStable>)))
+        Self(Arc::new(TaggedValue(body, PhantomData::<StableTag>)))
     }
 
     /// Downcasts the value to `T`.
@@ -135,11 +135,11 @@ trait ErasedValue: Send + Sync {
 /// A value tagged with its payload kind.
 struct TaggedValue<T, K>(T, PhantomData<K>);
 
-struct AsMessage;
-struct AsCommand;
-struct AsReply;
-struct AsNote;
-struct AsStable;
+struct MessageTag;
+struct CommandTag;
+struct ReplyTag;
+struct NoteTag;
+struct StableTag;
 
 trait PayloadKind<T: PlainData>: Send + Sync + 'static {
     fn metadata(value: &T) -> PayloadMetadata;
@@ -149,19 +149,19 @@ trait PayloadKind<T: PlainData>: Send + Sync + 'static {
     }
 }
 
-impl<T: Message> PayloadKind<T> for AsMessage {
+impl<T: Message> PayloadKind<T> for MessageTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata { name: value.name(), is_reply: value.is_reply(), ..PayloadMetadata::default() }
     }
 }
 
-impl<T: Command> PayloadKind<T> for AsCommand {
+impl<T: Command> PayloadKind<T> for CommandTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata { name: value.name(), ..PayloadMetadata::default() }
     }
 }
 
-impl<T: Reply> PayloadKind<T> for AsReply {
+impl<T: Reply> PayloadKind<T> for ReplyTag {
     fn metadata(value: &T) -> PayloadMetadata {
         let outcome = value.outcome();
         let name = match outcome {
@@ -173,7 +173,7 @@ impl<T: Reply> PayloadKind<T> for AsReply {
     }
 }
 
-impl<T: Note> PayloadKind<T> for AsNote {
+impl<T: Note> PayloadKind<T> for NoteTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata {
             name: value.name(),
@@ -185,7 +185,7 @@ impl<T: Note> PayloadKind<T> for AsNote {
     }
 }
 
-impl<T: PlainData> PayloadKind<T> for AsStable {
+impl<T: PlainData> PayloadKind<T> for StableTag {
     fn metadata(_: &T) -> PayloadMetadata {
         PayloadMetadata { name: "stable", ..PayloadMetadata::default() }
     }
@@ -247,7 +247,7 @@ pub(crate) enum ErasedInput<'a> {
     Command { op: u64, body: &'a Payload },
 }
 
-/// Reports whether the timer in a slot has expired but has not been handled yet.
+/// A function that reports whether the timer in a slot has expired but has not been handled yet.
 pub(crate) type IsOverdueFn<'a> = &'a dyn Fn(TimerSlot) -> bool;
 
 /// A node's type-erased state machine.
@@ -479,8 +479,8 @@ pub enum ParseCommandError {
     },
 }
 
-/// Generates a workload command from the parameters, the client, the 0-based command number and a source of
-/// randomness.
+/// A function that generates a workload command from the parameters, the client, the 0-based command number and a
+/// source of randomness.
 pub type MakeCommand<P> =
     fn(&<P as Protocol>::Params, NodeId, u64, &mut dyn Environment) -> <P as Protocol>::Command;
 
@@ -545,7 +545,7 @@ impl<P: Protocol> Factory for TypedFactory<P> {
         servers: &Arc<[NodeId]>,
         clients: &Arc<[NodeId]>,
     ) -> Box<dyn Machine> {
-        let node_spec = NodeConfig {
+        let node_config = NodeConfig {
             id: node_spec.id,
             role: node_spec.role,
             servers: servers.clone(),
@@ -554,7 +554,7 @@ impl<P: Protocol> Factory for TypedFactory<P> {
             params: self.params.clone(),
         };
         Box::new(TypedMachine::<P> {
-            node_config: Arc::new(node_spec),
+            node_config: Arc::new(node_config),
             state: None,
             timers: Vec::new(),
             effects: Vec::new(),

@@ -197,7 +197,8 @@ pub struct PendingCommand {
     pub called_us: u64,
     /// The command itself.
     pub body: Payload,
-    /// The incarnation that received the command. After a crash, the command will never get a reply.
+    /// The node's incarnation (its crash count) when it received the command. After a crash, the command will
+    /// never get a reply.
     incarnation: u32,
 }
 
@@ -495,8 +496,8 @@ impl World {
         self.manual_since_us.is_some() && self.steps >= self.config.nodes.len() as u64
     }
 
-    /// Returns the time before which an expiry makes a timer overdue. It stops advancing under manual
-    /// scheduling, where timers expire only by action.
+    /// Returns the cutoff time for overdue timers: a timer is overdue if it expired earlier. The cutoff stops
+    /// advancing under manual scheduling, where timers expire only by action.
     pub(crate) fn overdue_by_us(&self) -> u64 {
         self.manual_since_us.unwrap_or(self.now_us)
     }

@@ -23,7 +23,7 @@ use crate::state::intent::Selection;
 
 /// The virtual time per frame: about a twentieth of real time.
 const FRAME_US: u64 = 800;
-/// The start time, by which the number of in-flight messages has peaked.
+/// The virtual time at which the benchmark starts, by when the number of in-flight messages has peaked.
 const WARM_UP_US: u64 = 60_000;
 /// The number of frames summarised in each report.
 const FRAMES_PER_REPORT: usize = 60;

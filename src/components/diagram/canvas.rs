@@ -28,8 +28,8 @@ use crate::state::intent::{Selection, Tool};
 const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
 const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
 
-/// The smallest width and height at which the projector view lays out the diagram before enlarging it. Every lab
-/// shows all of its data at this size.
+/// The smallest width and height, in scene units, at which presentation mode lays out the diagram before
+/// enlarging it. Every lab shows all of its data at this size.
 const PRESENTATION_LAYOUT_SIZE: (f64, f64) = (740.0, 460.0);
 
 /// Display options for one paint.
@@ -64,7 +64,7 @@ pub(crate) struct DiagramCanvas {
     size: Cell<(f64, f64)>,
     scale: Cell<f64>,
     is_presentation: Cell<bool>,
-    /// The enlargement in the projector view, which depends on the canvas's size.
+    /// The zoom factor in presentation mode, which depends on the canvas's size.
     presentation_zoom: Cell<f64>,
     scene: RefCell<Option<Scene>>,
     theme: Cell<Theme>,
@@ -183,7 +183,7 @@ impl DiagramCanvas {
         }
     }
 
-    /// Has the style sheet show the accessible list when the canvas cannot be painted.
+    /// Adds the `no-canvas` class, which shows the accessible list in place of a canvas that cannot be painted.
     fn fall_back_to_list(&self, reason: &JsValue) {
         let diagram = self.node.cast::<Element>().and_then(|canvas| canvas.parent_element());
         let Some(diagram) = diagram.filter(|diagram| !diagram.class_list().contains("no-canvas")) else {
@@ -202,7 +202,7 @@ impl DiagramCanvas {
         self.size.set((0.0, 0.0));
     }
 
-    /// Returns the subject at a viewport position.
+    /// Returns the hit target at a viewport position.
     pub(crate) fn subject_at(&self, x: f64, y: f64, is_touch: bool) -> HitTarget {
         let radius = if is_touch { TOUCH_HIT_RADIUS_PX } else { MOUSE_HIT_RADIUS_PX };
         let at = self.to_scene_point(x, y);
@@ -372,11 +372,11 @@ fn draw_partition_line(scene: &mut Scene, from: Point, to: Point, nodes: &[(Node
     }
     if !cut_off.is_empty() {
         let at = Point::new(to.x, to.y - 24.0);
-        let lettering = TextStyle::sans(12.0).bold().middle();
+        let text_style = TextStyle::sans(12.0).bold().middle();
         pen.text(
             at,
             format!("✂ {cut_off}"),
-            lettering,
+            text_style,
             Style::fill(ColorToken::Danger).with_halo(ColorToken::Sheet),
         );
     }

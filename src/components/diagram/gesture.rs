@@ -6,7 +6,7 @@ use crate::state::intent::Tool;
 
 /// The distance after which a press becomes a drag.
 const DRAG_THRESHOLD_PX: f64 = 6.0;
-/// Shorter lines are treated as accidental.
+/// The minimum length of a partition line. Shorter ones are treated as accidental.
 const MIN_LINE_LENGTH_PX: f64 = 40.0;
 
 /// The state of the gesture in progress.

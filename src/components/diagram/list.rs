@@ -13,9 +13,10 @@ use crate::components::panels::PanelProps;
 use crate::state::intent::{Intent, Overlay, Selection};
 use crate::strings;
 
-/// The maximum number of nodes listed around the selection. The rest are counted and reachable by shortcut.
+/// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
+/// shortcuts can still select them.
 const MAX_NODES: usize = 60;
-/// The maximum number of messages listed. The rest are counted.
+/// The maximum number of messages listed. The others appear only as a count.
 const MAX_MESSAGES: usize = 40;
 
 /// A list entry: its Yew key, the item it selects and its label.
@@ -87,7 +88,7 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListE
     (items, omitted)
 }
 
-/// Returns a node's name with its id, which links and conditions use, such as "Bank A (n2)".
+/// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
     let (name, id) = (session.node_name(node, lang), node.to_string());
     if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }

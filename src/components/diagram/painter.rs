@@ -83,8 +83,8 @@ struct ContextState {
 }
 
 /// Returns the closest CSS system colour. Shapes and text convey any distinctions that are lost.
-fn forced_color(ink: ColorToken) -> &'static str {
-    match ink {
+fn forced_color(token: ColorToken) -> &'static str {
+    match token {
         ColorToken::Paper
         | ColorToken::Sheet
         | ColorToken::Sunk
@@ -152,8 +152,8 @@ impl Painter {
         Ok(())
     }
 
-    fn color(&self, ink: ColorToken) -> &'static str {
-        if self.has_forced_colors { forced_color(ink) } else { hex(ink, self.theme) }
+    fn color(&self, token: ColorToken) -> &'static str {
+        if self.has_forced_colors { forced_color(token) } else { hex(token, self.theme) }
     }
 
     fn paint_mark(&mut self, mark: &Mark) -> Result<(), JsValue> {
@@ -295,8 +295,8 @@ impl Painter {
     }
 
     fn stroke(&mut self, style: &Style) -> Result<(), JsValue> {
-        let Some(ink) = style.stroke.filter(|_| style.stroke_width() > 0.0) else { return Ok(()) };
-        self.set_stroke(ink, style.stroke_width());
+        let Some(token) = style.stroke.filter(|_| style.stroke_width() > 0.0) else { return Ok(()) };
+        self.set_stroke(token, style.stroke_width());
         self.set_dash(style.dash)?;
         self.set_round(style.round);
         self.context.stroke();
@@ -362,16 +362,16 @@ impl Painter {
         Ok(())
     }
 
-    fn set_fill(&mut self, ink: ColorToken) {
-        let color = self.color(ink);
+    fn set_fill(&mut self, token: ColorToken) {
+        let color = self.color(token);
         if self.state.fill != Some(color) {
             self.state.fill = Some(color);
             self.context.quick_set_fill_style(self.strings.get(color));
         }
     }
 
-    fn set_stroke(&mut self, ink: ColorToken, width: f64) {
-        let color = self.color(ink);
+    fn set_stroke(&mut self, token: ColorToken, width: f64) {
+        let color = self.color(token);
         if self.state.stroke != Some(color) {
             self.state.stroke = Some(color);
             self.context.quick_set_stroke_style(self.strings.get(color));
@@ -468,7 +468,7 @@ impl BatchedDot {
 fn is_batchable(mark: &Mark) -> bool {
     let style = &mark.style;
     let is_plain = !matches!(mark.shape, Shape::Text(_) | Shape::Glyph { .. });
-    // Dashes are safe: the pattern restarts with each subpath, and each shape begins one.
+    // Dashed marks can be batched too: the pattern restarts with each subpath, and each shape begins one.
     let is_one_pass = style.fill.is_some() != (style.stroke_width() > 0.0);
     is_plain && is_one_pass && !style.hatch && style.opacity >= 1.0
 }

@@ -29,7 +29,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
     let session = panel.handle.read();
     let lang = panel.lang;
     let (lab, variant) = (session.lab(), session.variant());
-    let about = variant.info();
+    let info = variant.info();
     let disabled_rules = assumptions::extra_disabled_rules(&session);
     html! {
         <>
@@ -37,12 +37,12 @@ pub(super) fn About(props: &AboutProps) -> Html {
             <h2 tabindex="-1">{ lab.title.get(lang) }</h2>
             <p class="narration">{ lab.sentence.get(lang) }</p>
             <div class="variant-about">
-                <h3>{ correctness_icon(about.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ about.title.get(lang) }</h3>
-                <p>{ about.sentence.get(lang) }</p>
+                <h3>{ correctness_icon(info.correctness == Correctness::Correct && disabled_rules.is_empty()) }{ info.title.get(lang) }</h3>
+                <p>{ info.sentence.get(lang) }</p>
                 if !disabled_rules.is_empty() {
                     <p class="flaw">{ strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]) }</p>
                 }
-                if let Correctness::Naive { flaw, .. } = about.correctness {
+                if let Correctness::Naive { flaw, .. } = info.correctness {
                     <p class="flaw">{ flaw.get(lang) }</p>
                 }
                 { pseudocode(&session, lang) }
@@ -144,9 +144,9 @@ fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
 
 /// Renders the model's scope and omissions, and the source and evidence for each claim.
 fn model_fidelity(lab: &'static Lab, panel: &PanelProps) -> Html {
-    let Some(trust) = &lab.scope else { return html! {} };
+    let Some(scope) = &lab.scope else { return html! {} };
     let lang = panel.lang;
-    let items = [(strings::MODELED, trust.modeled), (strings::NOT_MODELED, trust.omitted)];
+    let items = [(strings::MODELED, scope.modeled), (strings::NOT_MODELED, scope.omitted)];
     let measured = lab
         .experiments
         .iter()

@@ -22,18 +22,18 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
     let (lang, on_intent) = (props.lang, &props.on_intent);
     let session = props.handle.read();
     let (actions, now_us, end_us) = (session.run().actions(), session.now_us(), session.end_us());
-    let boots = session.boot_steps();
+    let boot_steps = session.boot_steps();
     // Do not reveal actions past the simulated part of the run.
-    let visible = actions.iter().take_while(|pinned| pinned.time.at_us <= end_us).count();
-    let applied = actions[..visible].iter().take_while(|pinned| pinned.time.at_us <= now_us).count();
+    let visible = actions.iter().take_while(|scheduled| scheduled.time.at_us <= end_us).count();
+    let applied = actions[..visible].iter().take_while(|scheduled| scheduled.time.at_us <= now_us).count();
     let first = applied.saturating_sub(MAX_LISTED / 2).min(visible.saturating_sub(MAX_LISTED));
     let last = visible.min(first + MAX_LISTED);
     let row = |index: usize| {
-        let pinned = &actions[index];
-        let node = pinned.action.node().map(|node| format!("{node} ")).unwrap_or_default();
+        let scheduled = &actions[index];
+        let node = scheduled.action.node().map(|node| format!("{node} ")).unwrap_or_default();
         let description =
-            session.with_node_names(&(node + &i18n::describe_action(&pinned.action, lang)), lang);
-        let (at_us, all) = (pinned.time.at_us, actions.to_vec());
+            session.with_node_names(&(node + &i18n::describe_action(&scheduled.action, lang)), lang);
+        let (at_us, all) = (scheduled.time.at_us, actions.to_vec());
         let remove = {
             let mut rest = all.clone();
             rest.remove(index);
@@ -46,14 +46,14 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             match parse_scaled(&field.value(), 3) {
                 Some(at_us) => {
                     let mut moved = all.clone();
-                    moved[index].time = pin_at(at_us, boots);
+                    moved[index].time = action_time(at_us, boot_steps);
                     on_intent.emit(Intent::ReplaceActions(moved));
                 }
                 None => field.set_value(&format_scaled(at_us, 3)),
             }
         });
         html! {
-            <li key={format!("{index} {}", pinned.action)} class={(at_us > now_us).then_some("later")}>
+            <li key={format!("{index} {}", scheduled.action)} class={(at_us > now_us).then_some("later")}>
                 <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
                 <button type="button" class="action-text" onclick={seek} title={strings::ACTION_LIST_SEEK.fill(lang, &[("what", &description)])}>{ &description }</button>
                 <button type="button" class="close" onclick={remove} aria-label={strings::ACTION_LIST_REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
@@ -67,20 +67,21 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             if visible == 0 { <p class="note">{ strings::ACTION_LIST_EMPTY.get(lang) }</p> }
             <ol class="action-list">{ for (first..last).map(row) }</ol>
             if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
-            <AddForm {now_us} {boots} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
+            <AddForm {now_us} {boot_steps} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
         </>
     }
 }
 
-/// Schedules an action before all other events at `at_us`, except that at time zero the nodes boot first.
-fn pin_at(at_us: u64, boots: u64) -> ActionTime {
-    ActionTime { at_us, after_steps: if at_us == 0 { boots as u32 } else { 0 } }
+/// Returns the `ActionTime` that precedes all other events at `at_us`, except that at time zero the nodes boot
+/// first.
+fn action_time(at_us: u64, boot_steps: u64) -> ActionTime {
+    ActionTime { at_us, after_steps: if at_us == 0 { boot_steps as u32 } else { 0 } }
 }
 
 #[derive(Clone, PartialEq, Properties)]
 struct AddFormProps {
     now_us: u64,
-    boots: u64,
+    boot_steps: u64,
     actions: Vec<ScheduledAction>,
     lang: Lang,
     on_intent: Callback<Intent>,
@@ -97,16 +98,17 @@ fn AddForm(props: &AddFormProps) -> Html {
         Err(error) if !action_text.trim().is_empty() => Some(i18n::describe_syntax_error_kind(error, lang)),
         _ => None,
     };
-    let pinned = action.ok().zip(parse_scaled(&time, 3));
-    let pinned = pinned.map(|(action, at_us)| ScheduledAction { time: pin_at(at_us, props.boots), action });
-    let disabled = pinned.is_none();
+    let scheduled = action.ok().zip(parse_scaled(&time, 3));
+    let scheduled = scheduled
+        .map(|(action, at_us)| ScheduledAction { time: action_time(at_us, props.boot_steps), action });
+    let disabled = scheduled.is_none();
     let onsubmit = {
         let (on_intent, actions, action_text) =
             (props.on_intent.clone(), props.actions.clone(), action_text.setter());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            if let Some(pinned) = pinned.clone() {
-                on_intent.emit(Intent::ReplaceActions(actions.iter().cloned().chain([pinned]).collect()));
+            if let Some(scheduled) = scheduled.clone() {
+                on_intent.emit(Intent::ReplaceActions(actions.iter().cloned().chain([scheduled]).collect()));
                 action_text.set(String::new());
             }
         })

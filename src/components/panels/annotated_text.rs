@@ -10,7 +10,7 @@ use crate::state::highlight::Highlight;
 use crate::state::intent::Intent;
 use crate::state::session_handle::SessionHandle;
 
-/// The number of nodes whose role names are looked for in the text.
+/// The maximum number of nodes whose role names are recognised in the text.
 const MAX_NAMED_NODES: usize = 24;
 
 /// Properties of [`AnnotatedText`].
@@ -112,8 +112,8 @@ fn split_affixes(text: &str) -> [&str; 3] {
     [before, middle, after]
 }
 
-/// Splits text at node ids, the role names in `names` and terms. A term's first occurrence takes precedence over a
-/// name that is no longer.
+/// Splits text at node ids, the role names in `names` and the first occurrence of each term. Where a term and a
+/// name start at the same position, the longer one wins, and the term wins a tie.
 fn split_segments<'a>(
     text: &'a str,
     terms: &[GlossaryEntry],

@@ -27,7 +27,8 @@ extern "C" {
     /// A text editor, defined by `static/code-editor.js`.
     type Editor;
 
-    /// Creates an editor in `parent`. `on_input` receives the text after each edit, or nothing for the *Run* key.
+    /// Creates an editor in `parent`. `on_input` receives the text after each edit, or `None` when the user
+    /// presses the shortcut for *Run*.
     #[wasm_bindgen(js_name = faultscopeEditor)]
     fn create_editor(parent: &Element, on_input: &Closure<dyn Fn(Option<String>)>) -> Editor;
 
@@ -36,7 +37,7 @@ extern "C" {
     fn update(this: &Editor, text: &str, label: &str, is_read_only: bool, line: u32, is_error: bool);
 }
 
-/// The number of actions that are listed. A shrunk run rarely has more.
+/// The maximum number of actions listed. A shrunk run rarely has more.
 const MAX_LISTED_ACTIONS: usize = 8;
 
 /// The node API: each signature and its description.
@@ -65,7 +66,7 @@ pub(crate) enum Msg {
     ShowSolution,
     /// Starts or stops the search for a bug.
     ToggleSearch,
-    /// The worker's response to a request of the search with this number.
+    /// The sequence number of a search, and the worker's response to one of its requests.
     Checked(u32, Result<Value, String>),
 }
 
@@ -85,7 +86,8 @@ struct EditorContents {
     task: &'static CodingTask,
     draft: Draft,
     text: String,
-    /// The run's setting value, if it is the solution or someone else's program. Those are read-only.
+    /// The value of the run's code setting, if the program is read-only: the reference solution or someone
+    /// else's.
     read_only_code: Option<&'static str>,
     /// Whether the text is the program that is running.
     is_running: bool,
@@ -234,7 +236,7 @@ impl Component for CodePanel {
 }
 
 impl CodePanel {
-    /// Puts the user's program into a run spec. Returns `false`, and reports it, if the program is too large.
+    /// Stores the user's program in a run spec. If it is too large, shows an error and returns `false`.
     fn set_own_program(&mut self, spec: &mut RunSpec, text: &str) -> bool {
         let value = code_setting::encode(text).inspect(|value| draft::record_run(value));
         self.is_too_large = value.is_none();
@@ -315,7 +317,7 @@ fn task_view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
     }
 }
 
-/// Renders whose program the editor shows, and the buttons that switch to another.
+/// Renders a label with the origin of the program in the editor, and the buttons that switch to another.
 fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
     let (lang, task) = (ctx.props().lang, contents.task);
     let replace = |class: &'static str, label: LocalizedText, text: String| {

@@ -118,7 +118,7 @@ fn CommandForm(props: &CommandFormProps) -> Html {
     }
 }
 
-/// Returns the nodes that can receive a command, with their status. A joining server is still absent.
+/// Returns the nodes that can receive a command, with their status. A server that has yet to join is `Absent`.
 fn eligible_recipients(session: &Session, recipient: CommandTarget) -> Vec<(NodeId, Status)> {
     let world = session.world();
     let all = |nodes: &mut dyn Iterator<Item = &Node>| nodes.map(|node| (node.id, node.status)).collect();

@@ -179,11 +179,11 @@ pub(crate) fn CompareSheet(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::OTHER_VARIANT.get(lang) }</h3>
             <ul class="choices">
                 { for others.map(|variant| {
-                    let about = variant.info();
-                    let is_correct = about.correctness == faultscope_framework::lab::Correctness::Correct;
+                    let info = variant.info();
+                    let is_correct = info.correctness == faultscope_framework::lab::Correctness::Correct;
                     html! {
-                        <li><button type="button" class="choice" data-comparison={about.id} onclick={versus(ComparisonSpec::Variant(about.id.to_owned()))}>
-                            { correctness_icon(is_correct) }<b>{ about.title.get(lang) }</b><span>{ about.sentence.get(lang) }</span>
+                        <li><button type="button" class="choice" data-comparison={info.id} onclick={versus(ComparisonSpec::Variant(info.id.to_owned()))}>
+                            { correctness_icon(is_correct) }<b>{ info.title.get(lang) }</b><span>{ info.sentence.get(lang) }</span>
                         </button></li>
                     }
                 }) }

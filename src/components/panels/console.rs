@@ -12,7 +12,7 @@ use crate::strings;
 /// The number of most recent lines shown.
 const MAX_LINES: usize = 60;
 
-/// The delivery delay from which a line is labelled as late.
+/// The minimum delivery delay at which a line is labelled as late.
 const LATE_THRESHOLD_US: u64 = 500_000;
 
 /// The on-call console. Renders nothing if the variant has none.
@@ -50,7 +50,7 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::CONSOLE_LINES.get(lang) }</h3>
             if console.lines.is_empty() { <p class="note">{ strings::CONSOLE_EMPTY.get(lang) }</p> }
             <ol>{ for console.lines.iter().rev().take(MAX_LINES).map(line) }</ol>
-            // The dashboard draws the same values.
+            // For screen readers only, since the dashboard draws the same values.
             <div class="visually-hidden">
                 <h3>{ strings::CONSOLE_METRICS.get(lang) }</h3>
                 <dl>{ for console.gauges.iter().map(gauge) }</dl>
@@ -59,8 +59,8 @@ pub(crate) fn ConsolePanel(props: &PanelProps) -> Html {
     }
 }
 
-fn severity_class(tone: Severity) -> Option<&'static str> {
-    match tone {
+fn severity_class(severity: Severity) -> Option<&'static str> {
+    match severity {
         Severity::Normal => None,
         Severity::Warn => Some("pending"),
         Severity::Danger => Some("bad"),

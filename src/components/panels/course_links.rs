@@ -18,7 +18,7 @@ pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
     html! { <a class="unit-link" {href}>{ strings::COURSE_UNIT.fill(lang, &values) }</a> }
 }
 
-/// Renders the link to the next lab of the course if `lesson` ends the lab's core path.
+/// Renders the link to the next lab of the course if `lesson` is the lab's last core lesson.
 pub(super) fn next_lab_link(lab: &Lab, lesson: &str, lang: Lang) -> Option<Html> {
     let last_core = lab.lessons.iter().rfind(|source| source.is_core)?;
     let next = next_lab(lab.id).filter(|_| last_core.id == lesson && !host::is_embedded())?;

@@ -112,10 +112,10 @@ fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
     }
 }
 
-/// A cache of the steps that match a filter according to the run's index, extended as the run grows.
+/// A cache of the steps whose index entries match a filter, extended as the run grows.
 #[derive(Default)]
 struct FilterCache {
-    plan: Option<Arc<SimConfig>>,
+    config: Option<Arc<SimConfig>>,
     actions: Vec<ScheduledAction>,
     filter: Filter,
     len: u64,
@@ -126,13 +126,13 @@ struct FilterCache {
 impl FilterCache {
     fn update(&mut self, session: &Session, filter: &Filter) {
         let run = session.run();
-        let is_same = self.plan.as_ref().is_some_and(|plan| Arc::ptr_eq(plan, run.config()))
+        let is_same = self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
             && self.filter == *filter
             && self.len <= run.len()
             && self.actions == run.actions();
         if !is_same {
             *self = Self {
-                plan: Some(run.config().clone()),
+                config: Some(run.config().clone()),
                 actions: run.actions().to_vec(),
                 filter: filter.clone(),
                 len: 0,
@@ -253,9 +253,9 @@ fn filter_header(
         let is_selected = filter.node == Some(id);
         html! { <option value={id.to_string()} selected={is_selected}>{ session.node_name(id, lang) }</option> }
     };
-    let category_option = |sort: &EventCategory| {
-        let is_selected = filter.category == Some(*sort);
-        html! { <option selected={is_selected}>{ sort.label(lang) }</option> }
+    let category_option = |category: &EventCategory| {
+        let is_selected = filter.category == Some(*category);
+        html! { <option selected={is_selected}>{ category.label(lang) }</option> }
     };
     html! {
         <>

@@ -62,7 +62,7 @@ enum TaskSignal {
 struct ExperimentResults {
     rows: Vec<Vec<String>>,
     chart: AttrValue,
-    /// A caveat about aborted trials. Empty if all trials finished.
+    /// A caveat about censored trials. Empty if all trials finished.
     remark: AttrValue,
 }
 

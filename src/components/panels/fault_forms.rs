@@ -45,7 +45,7 @@ pub(super) fn zone_name(zone: u16) -> String {
     format!("z{}", zone + 1)
 }
 
-/// The magnitude that a fault takes, with its default input.
+/// The kind of magnitude that a fault takes, with the default text of its input fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FaultMagnitude {
     None,

@@ -86,12 +86,12 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
         use_effect_with(
             goal_state.filter(|goal_state| *goal_state != (0, false, false)),
             move |goal_state| {
-                let Some(((.., is_won), container)) = goal_state.zip(container.cast::<Element>()) else {
+                let Some(((.., is_achieved), container)) = goal_state.zip(container.cast::<Element>()) else {
                     return;
                 };
                 focus::scroll_into_view(
                     &container,
-                    if is_won { ".goal-status, .explanation" } else { ".goal-status" },
+                    if is_achieved { ".goal-status, .explanation" } else { ".goal-status" },
                 );
             },
         );
@@ -212,7 +212,7 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
             if [counterexample_lessons::REPLAY_LESSON.id, counterexample_lessons::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
                 { about::pseudocode(&panel.handle.read(), lang) }
             }
-            // This comes last, so that Next is in the same place in every step.
+            // The controls come last, so that *Next* is in the same place in every step.
             { step_controls(lesson, cx) }
         </>
     }
@@ -331,8 +331,8 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
 }
 
 /// Returns the number of actions counted against a goal's budget.
-fn actions_used(judgement: &GoalStatus) -> u32 {
-    judgement.usage.iter().map(|(_, used, _)| used).sum()
+fn actions_used(goal_status: &GoalStatus) -> u32 {
+    goal_status.usage.iter().map(|(_, used, _)| used).sum()
 }
 
 /// Returns a hint on how to perform the action with this verb.
@@ -351,9 +351,9 @@ fn action_hint(verb: &str) -> Option<LocalizedText> {
 /// Renders a goal with its status and budget.
 fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let lang = cx.lang;
-    let Some((goal, judgement)) = lesson.goal() else { return html! {} };
+    let Some((goal, goal_status)) = lesson.goal() else { return html! {} };
     let time_limit = format_seconds(goal.within_us);
-    let (glyph, class, text) = match judgement {
+    let (glyph, class, text) = match goal_status {
         status if status.is_achieved() && lesson.is_solution_shown() => {
             (Icon::Seen, "pending", strings::GOAL_SHOWN)
         }
@@ -363,15 +363,15 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
         status if status.is_expired => (Icon::Cross, "bad", strings::GOAL_LATE),
         _ => (Icon::Pending, "pending", strings::GOAL_OPEN),
     };
-    let hint = judgement
+    let hint = goal_status
         .usage
         .iter()
         .filter(|(_, used, allowed)| used < allowed)
         .find_map(|(verb, ..)| action_hint(verb));
-    let is_done = judgement.is_achieved() && !lesson.is_solution_shown();
-    let needs_retry = judgement.is_expired
-        || judgement.has_altered_start
-        || judgement.is_over_budget()
+    let is_done = goal_status.is_achieved() && !lesson.is_solution_shown();
+    let needs_retry = goal_status.is_expired
+        || goal_status.has_altered_start
+        || goal_status.is_over_budget()
         || lesson.is_solution_shown();
     html! {
         <div class="prompt">
@@ -385,9 +385,9 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
                 }
             </div>
             <p class={classes!("goal-status", class)}>{ icon(glyph) }{ text.fill(lang, &[("time", &time_limit)]) }</p>
-            if let (Some(why), true) = (&goal.explanation, judgement.is_achieved()) { <p class="explanation">{ lesson.interpolate(why, lang) }</p> }
+            if let (Some(explanation), true) = (&goal.explanation, goal_status.is_achieved()) { <p class="explanation">{ lesson.interpolate(explanation, lang) }</p> }
             <ul class="budget">
-                { for judgement.usage.iter().map(|(verb, used, allowed)| html! {
+                { for goal_status.usage.iter().map(|(verb, used, allowed)| html! {
                     <li class={classes!((used > allowed).then_some("bad"))}>
                         <span>{ strings::verb_label(verb, lang) }</span><b>{ format!("{used} / {allowed}") }</b>
                     </li>
@@ -487,7 +487,7 @@ fn experiment_list(lab: &'static Lab, cx: &RenderContext) -> Html {
     }
 }
 
-/// Renders the lab's core path, and its other lessons under *More*.
+/// Renders the lab's core lessons, and the others under *More*.
 fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
     let (core, more): (Vec<_>, Vec<_>) = lab.lessons.iter().partition(|lesson| lesson.is_core);
     let line = |source: &'static LessonSource| {

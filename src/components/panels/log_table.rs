@@ -45,7 +45,7 @@ fn server_row(row: &LogRow, table: &LogTable, props: &PanelProps) -> Html {
         <tr key={node.to_string()} {class}>
             <th scope="row"><button type="button" {onclick}>{ props.handle.read().node_name(node, props.lang) }</button></th>
             { for table.indices.iter().zip(&row.cells).map(|(&index, cell)| {
-                // A rule is drawn after the last entry known to be committed.
+                // A border marks the last entry known to be committed.
                 let commit_boundary = row.committed == Some(index);
                 entry_cell(index, cell.as_ref(), commit_boundary, props.lang)
             }) }

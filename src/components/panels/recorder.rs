@@ -28,11 +28,11 @@ fn stored_drafts() -> Vec<(String, Draft)> {
     storage::get_item(STORAGE_KEY).and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default()
 }
 
-/// Edits the draft of one lab.
+/// A handle for editing one lab's stored draft.
 #[derive(Clone)]
 struct Editor {
     lab: &'static str,
-    /// The draft before the latest deletion, until the next edit.
+    /// The draft as it was before the latest deletion, kept for undo until the next edit.
     before_deletion: UseStateHandle<Option<Draft>>,
 }
 
@@ -90,7 +90,8 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
         });
     }
     {
-        // A link stores a step but not the time after it, so a reload could put later actions before a caption.
+        // A link stores the cursor's step but not its exact time, so a reload may leave it before the last
+        // caption. Seek to that caption, so that new actions come after it.
         let last_us = draft.captions.last().map(|caption| caption.at_us);
         let resume_us =
             last_us.filter(|&at_us| session.now_us() < at_us && draft.diverging_run(&session).is_none());

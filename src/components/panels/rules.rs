@@ -108,8 +108,8 @@ fn rule_controls(
     let value = if disabled.is_empty() { "none".to_owned() } else { disabled.join("+") };
     let toggle = on_intent.reform(move |_: MouseEvent| Intent::Setting(DISABLED_RULES_KEY, value.clone()));
     let counterexample = ablation::stored_results(session.lab())
-        .find(|need| need.rule == rule.id)
-        .and_then(|need| need.counterexample);
+        .find(|result| result.rule == rule.id)
+        .and_then(|result| result.counterexample);
     let violation = counterexample.map(|(property, run)| {
         let title = session.lab().property(property).map_or(property, |info| info.title.get(lang));
         let open = on_intent.reform(move |_: MouseEvent| Intent::Open(run.to_owned()));

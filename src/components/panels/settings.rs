@@ -14,7 +14,7 @@ use crate::components::icons::{Icon, icon};
 use crate::state::intent::Intent;
 use crate::strings;
 
-/// The widest range of a count that gets a slider.
+/// The largest difference between minimum and maximum for which an integer setting gets a slider.
 const MAX_SLIDER_RANGE: u64 = 1_000;
 
 /// The settings sheet.
@@ -99,7 +99,7 @@ enum RawInput {
     Range(String, String),
     Choice(&'static str),
     Rules(String),
-    Passage(String),
+    FreeText(String),
 }
 
 impl RawInput {
@@ -109,7 +109,7 @@ impl RawInput {
         match self {
             Self::Choice(key) => Some((*key).to_owned()),
             Self::Rules(text) => Some(text.clone()),
-            Self::Passage(text) => setting.parse(&setting.encode_text(text)).map(|value| value.to_string()),
+            Self::FreeText(text) => setting.parse(&setting.encode_text(text)).map(|value| value.to_string()),
             Self::Number(number) => parse_scaled(number, decimals).map(|number| number.to_string()),
             Self::Range(low, high) => {
                 Some(format!("{}-{}", parse_scaled(low, decimals)?, parse_scaled(high, decimals)?))
@@ -254,7 +254,7 @@ fn control(
             let submit = submit.clone();
             let onchange = Callback::from(move |event: Event| {
                 if let Some(area) = event.target_dyn_into::<HtmlTextAreaElement>() {
-                    submit.emit(RawInput::Passage(area.value()));
+                    submit.emit(RawInput::FreeText(area.value()));
                 }
             });
             html! {

@@ -70,13 +70,13 @@ fn message_table(statistics: &Statistics, lang: Lang) -> Html {
         |kind: &MessageCounts| kind.stats.sent.max(kind.stats.delivered + kind.stats.lost + kind.in_flight);
     let max_count = statistics.kinds.iter().map(total).max().unwrap_or(0).max(1);
     let row = |kind: &MessageCounts| {
-        let tally = kind.stats;
+        let stats = kind.stats;
         html! {
-            <tr key={tally.name} data-kind={tally.name}>
-                <th scope="row">{ message_icon(kind.color, tally.is_reply) }<span>{ tally.name }</span></th>
+            <tr key={stats.name} data-kind={stats.name}>
+                <th scope="row">{ message_icon(kind.color, stats.is_reply) }<span>{ stats.name }</span></th>
                 <td class="bar">{ bar(kind, max_count, lang) }</td>
-                <td>{ format_thousands(tally.sent) }</td>
-                <td class={(tally.lost > 0).then_some("bad")}>{ format_thousands(tally.lost) }</td>
+                <td>{ format_thousands(stats.sent) }</td>
+                <td class={(stats.lost > 0).then_some("bad")}>{ format_thousands(stats.lost) }</td>
                 <td>{ format_thousands(kind.in_flight) }</td>
             </tr>
         }
@@ -101,15 +101,15 @@ fn message_table(statistics: &Statistics, lang: Lang) -> Html {
 
 /// Renders a stacked bar: solid for delivered, red for lost and outlined for in-flight messages.
 fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
-    let (tally, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
+    let (stats, to_width) = (kind.stats, |count: u64| count as f64 / max_count as f64 * 64.0);
     let (arrived, lost, in_flight) =
-        (to_width(tally.delivered), to_width(tally.lost), to_width(kind.in_flight));
+        (to_width(stats.delivered), to_width(stats.lost), to_width(kind.in_flight));
     let label = strings::BAR_LABEL.fill(
         lang,
         &[
-            ("sent", &format_thousands(tally.sent)),
-            ("arrived", &format_thousands(tally.delivered)),
-            ("lost", &format_thousands(tally.lost)),
+            ("sent", &format_thousands(stats.sent)),
+            ("arrived", &format_thousands(stats.delivered)),
+            ("lost", &format_thousands(stats.lost)),
             ("in_flight", &format_thousands(kind.in_flight)),
         ],
     );
@@ -126,7 +126,7 @@ fn bar(kind: &MessageCounts, max_count: u64, lang: Lang) -> Html {
     }
 }
 
-/// Returns the labelled figures other than message counts. Shared with the comparison table.
+/// Returns the label and value of each statistic other than message counts. Shared with the comparison table.
 pub(super) fn summary_rows(statistics: &Statistics, lang: Lang) -> Vec<(LocalizedText, String)> {
     let latencies = &statistics.latencies;
     let latency = |percent| latencies.percentile_us(percent).map_or_else(no_value, format_duration);

@@ -57,21 +57,21 @@ pub(crate) fn variant_item(
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let about = variant.info();
-    let is_current = about.id == current_id;
+    let info = variant.info();
+    let is_current = info.id == current_id;
     let on_intent = on_intent.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
-        on_intent.emit(Intent::Variant(about.id));
+        on_intent.emit(Intent::Variant(info.id));
         on_intent.emit(Intent::Overlay(None));
     });
-    let (glyph, text) = match about.correctness {
-        Correctness::Correct => (correctness_icon(true), about.sentence),
+    let (glyph, text) = match info.correctness {
+        Correctness::Correct => (correctness_icon(true), info.sentence),
         Correctness::Naive { flaw, .. } => (correctness_icon(false), flaw),
     };
     html! {
         <li>
             <button type="button" class="choice" {onclick} aria-current={is_current.then_some("true")}>
-                { glyph }<b>{ about.title.get(lang) }</b><span>{ text.get(lang) }</span>
+                { glyph }<b>{ info.title.get(lang) }</b><span>{ text.get(lang) }</span>
             </button>
         </li>
     }

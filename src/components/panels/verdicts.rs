@@ -116,7 +116,7 @@ fn verdict_row(
         })
     };
     let label = verdict_label(outcome, property.kind, session.step(), lang);
-    // The checker of complete histories may decide a run on which the monitor gave up.
+    // The offline linearizability checker may still decide a run on which the monitor exceeded its limit.
     let needs_history = outcome.is_violated() || property.is_limit_exceeded();
     let has_history =
         property.history_source().is_some() && (needs_history || (is_open && result.premises > 0));

@@ -1,4 +1,5 @@
-//! The *Why?* button of a violated or unmet property, which has the worker find the necessary causes.
+//! The *Why?* button of a violated or unmet property, which runs a search for its necessary causes in the
+//! worker.
 //!
 //! Each cause links to its step and has the same number in the space-time diagram. Changing the run discards
 //! the result.
@@ -141,7 +142,7 @@ fn status_text(status: &Status, lang: Lang) -> String {
     match status {
         Status::Ready => String::new(),
         Status::Running(count) => strings::WHY_PROGRESS.fill(lang, &[("count", &count.to_string())]),
-        Status::Done(_, proof) => proof.clone(),
+        Status::Done(_, summary) => summary.clone(),
         Status::Failed(reason) => reason.clone(),
     }
 }

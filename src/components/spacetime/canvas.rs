@@ -41,7 +41,7 @@ const COLUMN_WIDTH_PX: f64 = 4.0;
 const STEP_HIT_RADIUS_PX: (f64, f64) = (9.0, 22.0);
 /// The hit radius of a message.
 const MESSAGE_HIT_RADIUS_PX: f64 = 5.0;
-/// The normal and compact lane heights in pixels, and the lane count from which the compact one applies.
+/// The normal and compact lane heights in pixels, and the minimum number of lanes that uses the compact one.
 const LANE_HEIGHTS: (f64, f64, usize) = (24.0, 15.0, 8);
 const MIN_LANE_HEIGHT_PX: f64 = 5.0;
 /// The height available to all lanes, as a fraction of the viewport and a minimum in pixels.
@@ -363,9 +363,8 @@ impl SpacetimeCanvas {
         let transform =
             if is_visible { format!("translateX({x:.1}px)") } else { "translateX(-9999px)".to_owned() };
         let mut dom = self.dom_cache.borrow_mut();
-        if let Some(needle) = self.cursor_line.cast::<HtmlElement>().filter(|_| dom.cursor_line != transform)
-        {
-            set_style(&needle, "transform", &transform);
+        if let Some(line) = self.cursor_line.cast::<HtmlElement>().filter(|_| dom.cursor_line != transform) {
+            set_style(&line, "transform", &transform);
             dom.cursor_line = transform;
         }
         self.update_bracket(window, &mut dom);
@@ -694,8 +693,8 @@ impl SpacetimeCanvas {
         self.focus(next);
     }
 
-    /// Applies `next` to the focused step. Without one, returns the step at the cursor or the nearest visible
-    /// step.
+    /// Applies `next` to the focused step. If no step has the focus, returns the step at the cursor or the
+    /// nearest visible one.
     fn next_focus(&self, next: impl FnOnce(&ViewState, &Session, u64) -> Option<u64>) -> Option<u64> {
         let state = self.state.borrow();
         let handle = state.handle.clone()?;

@@ -26,7 +26,8 @@ pub(super) enum Gesture {
     Tap(Point, bool),
     /// A drag by this many pixels to the right.
     Pan(f64),
-    /// A pinch's centre x and scale factor, which is above 1 when the fingers move together.
+    /// A pinch: the x position of its centre, and a scale factor that is above 1 when the fingers move
+    /// together.
     Pinch(f64, f64),
 }
 

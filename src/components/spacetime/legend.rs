@@ -43,8 +43,8 @@ struct SentMessageKind {
 }
 
 fn kinds_sent(session: &Session) -> Vec<SentMessageKind> {
-    let tally = &session.run().head().stats;
-    let known = tally.messages().iter().filter_map(|kind| {
+    let stats = &session.run().head().stats;
+    let known = stats.messages().iter().filter_map(|kind| {
         let color = session.lab().message_kind(kind.name)?.ink;
         Some(SentMessageKind { name: kind.name, color, is_reply: kind.is_reply })
     });

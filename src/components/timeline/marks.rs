@@ -34,7 +34,7 @@ pub(crate) struct EpochSpan {
 /// The kind of event that a mark represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MarkKind {
-    /// A node crash.
+    /// A crash of a node or zone.
     Crash,
     /// A network partition.
     Cut,
@@ -42,7 +42,7 @@ pub(crate) enum MarkKind {
     Fault,
     /// A recovery from a fault.
     Recovery,
-    /// A command.
+    /// A client command, or another action that is neither a fault nor a recovery.
     Command,
     /// A note emitted by a node.
     Note,
@@ -141,16 +141,16 @@ pub(crate) fn marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Timelin
 
 fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
     let end_us = session.end_us();
-    let played = session.run().actions().iter().filter(|pinned| pinned.time.at_us <= end_us);
+    let played = session.run().actions().iter().filter(|scheduled| scheduled.time.at_us <= end_us);
     played
-        .map(|pinned| {
-            let node = pinned.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
-            let description = session.with_node_names(&i18n::describe_action(&pinned.action, lang), lang);
-            let at = format_time(pinned.time.at_us);
+        .map(|scheduled| {
+            let node = scheduled.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
+            let description = session.with_node_names(&i18n::describe_action(&scheduled.action, lang), lang);
+            let at = format_time(scheduled.time.at_us);
             TimelineMark {
-                x: scale.x(pinned.time.at_us),
-                at_us: pinned.time.at_us,
-                kind: action_kind(&pinned.action),
+                x: scale.x(scheduled.time.at_us),
+                at_us: scheduled.time.at_us,
+                kind: action_kind(&scheduled.action),
                 label: strings::MARK_ACTION
                     .fill(lang, &[("time", &at), ("node", &node), ("what", &description)]),
             }
@@ -263,7 +263,8 @@ fn estimate_messages(steps: StepEntries<'_>) -> f64 {
     extrapolate(found, seen, steps.len())
 }
 
-/// Scales a count in a sample to the whole population. The product can exceed a 32-bit `usize`.
+/// Scales a count in a sample to the whole population. Uses `f64` because the product can overflow a 32-bit
+/// `usize`.
 fn extrapolate(count: usize, sample_size: usize, population: usize) -> f64 {
     count as f64 * population as f64 / sample_size.max(1) as f64
 }

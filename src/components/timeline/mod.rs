@@ -161,7 +161,7 @@ fn key_handler(
             "ArrowRight" | "ArrowUp" if event.shift_key() => Intent::SeekTime(after_us.unwrap_or(now_us)),
             "ArrowLeft" | "ArrowDown" => Intent::StepBack,
             "ArrowRight" | "ArrowUp" => Intent::StepForward,
-            // In presentation mode, these keys come from the remote and navigate the lesson.
+            // In presentation mode, a presenter's remote control sends these keys to navigate the lesson.
             "PageUp" | "PageDown" if is_in_presentation(&event) => return,
             "PageUp" => Intent::SeekTime(now_us.saturating_add(end_us / 10).min(end_us.max(now_us))),
             "PageDown" => Intent::SeekTime(now_us.saturating_sub(end_us / 10)),
@@ -242,14 +242,14 @@ fn release_handler(props: &TimelineProps) -> Callback<PointerEvent> {
 /// positions them.
 fn render_bracket(spacetime: &SpacetimeCanvas, layout: Layout) -> Html {
     let (top, height) = (px(layout.bar_top - 4.0), px(BAR_HEIGHT_PX + 8.0));
-    let foot = layout.bar_top + BAR_HEIGHT_PX + 4.0;
+    let bottom = layout.bar_top + BAR_HEIGHT_PX + 4.0;
     html! {
         <g class="bracket" ref={spacetime.bracket.clone()}>
             <rect y={top} {height} width="0" />
-            <path data-top={px(foot)} />
-            <rect data-grip="whole" y={px(foot)} height="14" width="0" />
-            <rect data-grip="from" y={px(foot)} height="14" width="10" />
-            <rect data-grip="until" y={px(foot)} height="14" width="10" />
+            <path data-top={px(bottom)} />
+            <rect data-grip="whole" y={px(bottom)} height="14" width="0" />
+            <rect data-grip="from" y={px(bottom)} height="14" width="10" />
+            <rect data-grip="until" y={px(bottom)} height="14" width="10" />
         </g>
     }
 }

@@ -34,7 +34,8 @@ fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabFamily, Vec<&'static
     families
 }
 
-/// Renders a card under its family's name. Only the first of a family has the heading and the question.
+/// Renders a card under its family's name. Only a family's first card marks the name as a heading and shows the
+/// family's question.
 fn lab_cell(lab: &'static LabSummary, is_first: bool, lang: Lang, theme: ThemeChoice) -> Html {
     let (name, question) = lab.family.title_and_question();
     html! {

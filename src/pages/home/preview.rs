@@ -26,11 +26,11 @@ use crate::state::preferences::{
 };
 use crate::state::speed::FrameClock;
 
-/// The virtual time that a card plays.
+/// The virtual time covered by one loop of a lab card's preview.
 const CARD_SPAN_US: u64 = 900_000;
-/// The real time that playing a card takes.
+/// The real time taken by one loop of a lab card's preview.
 const CARD_DURATION_US: u64 = 18_000_000;
-/// The real time that playing a run with a window of its own takes.
+/// The real time taken by one loop of a preview that specifies `window_us`.
 const WINDOW_DURATION_US: u64 = 10_000_000;
 /// The real time for which the last frame stays before the preview loops.
 const HOLD_US: u64 = 2_500_000;
@@ -70,10 +70,10 @@ pub(super) fn Preview(props: &PreviewProps) -> Html {
     let player = use_memo(props.run, |run| PreviewPlayer::new(*run));
     player.style.set((props.lang, props.theme));
     {
-        let (player, is_wanted) = (player.clone(), props.load_eagerly);
+        let (player, load_eagerly) = (player.clone(), props.load_eagerly);
         use_effect_with(props.run, move |_| {
             let listeners = PreviewPlayer::listen(&player);
-            if is_wanted {
+            if load_eagerly {
                 spawn_local(PreviewPlayer::load(player.clone()));
             }
             PreviewPlayer::schedule_refresh(&player);
@@ -206,8 +206,8 @@ impl PreviewPlayer {
         }
         // Tests open every preview. If one fails anyway, it stays blank.
         let Ok(mut session) = faultscope_labs::open(self.run.spec) else { return };
-        // Without animation only the first frame is seen. Unless the spec's cursor selects that frame, open
-        // halfway through the loop, where the protocol is at work.
+        // Without animation only the first frame is seen. Unless the spec's cursor selects that frame, start
+        // halfway through the loop, where the protocol is active.
         if self.run.window_us.is_none() && session.step() > session.boot_steps() {
             self.start_us.set(session.now_us());
         } else {
@@ -219,7 +219,7 @@ impl PreviewPlayer {
         *self.session.borrow_mut() = Some(session);
     }
 
-    /// Returns the real time that one loop plays for.
+    /// Returns the real duration of one loop, in microseconds.
     fn duration_us(&self) -> u64 {
         if self.run.window_us.is_some() { WINDOW_DURATION_US } else { CARD_DURATION_US }
     }

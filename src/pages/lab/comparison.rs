@@ -30,7 +30,7 @@ pub(super) struct ComparisonRun {
     actions: Vec<ScheduledAction>,
     /// The parts of the main run's spec that do not apply to this run.
     omitted: Vec<String>,
-    /// For an independent run, whether each mirrored edit was accepted. Needed for undo.
+    /// For a `ComparisonSpec::Run`, whether each mirrored edit was accepted. Needed for undo.
     accepted: Vec<bool>,
     last_shared_step: Option<u64>,
     /// Whether this run has yet to reach the main cursor.
@@ -67,8 +67,8 @@ impl ComparisonRun {
         }
     }
 
-    /// Mirrors actions of the main run, returning an error if they do not apply. Does nothing for a derived
-    /// run, which copies all actions when it next catches up.
+    /// Mirrors actions of the main run, returning an error if they do not apply. Does nothing when comparing
+    /// variants or settings, since `catch_up` then copies all actions.
     pub(super) fn mirror_actions(&mut self, actions: &[Action]) -> Result<(), OpenError> {
         if !matches!(self.versus, ComparisonSpec::Run(_)) {
             return Ok(());

@@ -110,7 +110,8 @@ impl LabPage {
 
     /// Runs a command from the embedding page, then reports the new state and the outcome.
     pub(super) fn on_command(&mut self, ctx: &Context<Self>, command: &str) -> bool {
-        // Commands are sent only after the first report, which needs the API.
+        // The embedding page sends commands only after the first state report, by which time the API has
+        // loaded.
         let Some(api) = self.embed.as_ref().and_then(|embed| embed.script_api) else { return false };
         let result = (api.execute)(self, ctx, command);
         self.report_state(ctx);
@@ -118,7 +119,7 @@ impl LabPage {
         true
     }
 
-    /// Tells the embedding page what is displayed, once the run and lesson have loaded.
+    /// Reports the current state to the embedding page, once the run and lesson have loaded.
     pub(super) fn report_state(&self, ctx: &Context<Self>) {
         let is_loading =
             self.handle.read().is_loading() || matches!(self.lesson_state, LessonState::Loading(..));
@@ -147,7 +148,8 @@ impl LabPage {
         TickOutcome::RunEnded
     }
 
-    /// Returns whether the cursor is at the end of the clip. A reader who acts there wants to see what follows.
+    /// Returns whether the cursor is at the end of the clip. An action at that time makes this `false`, so that
+    /// playback continues and shows its effect.
     pub(super) fn has_clip_ended(&self) -> bool {
         let session = self.handle.read();
         let has_acted =

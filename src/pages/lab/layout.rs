@@ -100,7 +100,7 @@ impl LabPage {
         }
     }
 
-    /// Returns the view that is laid out. An on-call exercise hides the panels, which would reveal the fault.
+    /// Returns the effective view mode. An on-call exercise hides the panels, which would reveal the fault.
     fn visible_mode(&self) -> ViewMode {
         if self.is_on_call() && self.view_mode == ViewMode::Inspect {
             ViewMode::Learn
@@ -407,7 +407,7 @@ impl LabPage {
     }
 }
 
-/// Renders what went wrong up to the cursor below the diagram, so that it is noticed during playback.
+/// Renders the violations up to the cursor below the diagram, where they are noticed during playback.
 fn violation_list(session: &Session, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let is_visible = |property: &&Property| property.is_violated() && !session.hides_verdicts();
     let violated = session.properties().iter().filter(is_visible);

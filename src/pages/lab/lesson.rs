@@ -23,7 +23,7 @@ use crate::state::view_mode::ViewMode;
 use crate::state::{progress, speed};
 use crate::strings;
 
-/// Stands in for a user's lesson while it loads.
+/// A placeholder source for a user's lesson while it loads.
 static USER_LESSON: LessonSource = LessonSource { id: "", title: strings::LESSON, is_core: false, text: "" };
 
 impl LabPage {
@@ -91,7 +91,8 @@ impl LabPage {
         if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
             && let Some(source) = self.find_lesson(id)
         {
-            // The run and step of a merged lesson mean nothing in its successor, which starts from the beginning.
+            // If the id was redirected to another lesson, the link's run and step do not apply, so start from
+            // the beginning.
             return self.load_lesson(ctx, source, (source.id == id).then_some(step));
         }
         if let Some(param) = lesson_progress::find_link_token(&panels) {
@@ -249,7 +250,8 @@ impl LabPage {
         }
     }
 
-    /// Closes the action menu and starts time after the user acts in an exercise, so that the effect is seen.
+    /// Closes the action menu and starts playback after the user acts in an exercise, so that the effect is
+    /// seen.
     pub(super) fn on_exercise_action(&mut self, ctx: &Context<Self>) {
         if !self.lesson_state.active().is_some_and(LessonProgress::has_open_goal) {
             return;
@@ -296,7 +298,8 @@ impl LabPage {
         }
     }
 
-    /// Adapts the speed to the goal: five virtual seconds take a hundred at the default speed.
+    /// Picks a speed that suits the lesson's goal, unless the user has chosen one. At the default speed, five
+    /// virtual seconds would take 100 real seconds.
     fn adapt_speed(&mut self) {
         if self.is_speed_chosen {
             return;

@@ -120,7 +120,7 @@ fn install_test_api(canvas: &Rc<DiagramCanvas>) {
     test_api::expose("faultscope_memory", memory.into_js_value());
 }
 
-/// Returns the size of WebAssembly memory, which never shrinks.
+/// Returns the size of the WebAssembly memory in bytes. It never shrinks.
 fn memory_bytes() -> f64 {
     let memory = wasm_bindgen::memory().unchecked_into::<js_sys::WebAssembly::Memory>();
     f64::from(memory.buffer().unchecked_into::<js_sys::ArrayBuffer>().byte_length())

@@ -10,7 +10,7 @@ use crate::components::notice::Notice;
 use crate::components::playback_controls;
 use crate::strings;
 
-/// The maximum number of steps examined.
+/// The maximum number of steps that one search examines.
 const MAX_STEPS: u64 = 100_000;
 
 /// The details needed to report the outcome of a search.
@@ -60,7 +60,7 @@ impl LabPage {
         let Some(PendingSearch { from, breakpoint, description }) = self.pending_search.take() else {
             return;
         };
-        // Moving between the steps of one node is instant.
+        // Seeking to a node's next step skips the animation.
         if is_found && !matches!(breakpoint, Some(Breakpoint::StepAt(_))) {
             let animation = self.handle.write(|session| {
                 let end = session.cursor_position();

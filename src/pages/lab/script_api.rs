@@ -18,7 +18,7 @@ use crate::state::intent::{Intent, LessonIntent};
 use crate::state::lesson::LessonState;
 use crate::strings;
 
-/// The entry points of this module.
+/// The entry points of the script API, as function pointers so that its code stays in a lazily loaded chunk.
 pub(crate) struct ScriptApi {
     /// Runs a command, or returns a localised error.
     pub(super) execute: fn(&mut LabPage, &Context<LabPage>, &str) -> Result<(), String>,
@@ -50,7 +50,7 @@ fn execute(page: &mut LabPage, ctx: &Context<LabPage>, command: &str) -> Result<
         "skip" => Intent::Lesson(LessonIntent::Skip),
         "act" => {
             let action = Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, lang))?;
-            // The page would report a rejected action only in a notice.
+            // Try the action on a fork first, since `handle_intent` would report a rejection only in a notice.
             page.handle.read().fork().apply_action(action.clone()).map_err(|error| error.message(lang))?;
             Intent::Act(action)
         }
@@ -147,7 +147,7 @@ fn state(page: &LabPage, lang: Lang) -> String {
     .to_string()
 }
 
-/// Returns a property's verdict at the cursor, with the names of `faultscope run --json`.
+/// Returns a property's verdict at the cursor, using the same names as `faultscope run --json`.
 fn verdict(session: &Session, property: &Property, lang: Lang) -> Value {
     let is_over = session.step() == session.len() && !session.run().has_pending_action();
     let context = (session.variant(), session.settings());

@@ -326,8 +326,8 @@ impl LabPage {
         }
     }
 
-    /// Changes a setting of the displayed run and returns to the same time. A slider does this many times a second,
-    /// so it adds no history entry.
+    /// Changes a setting of the displayed run and returns to the same time. A slider does this many times a
+    /// second, so it adds no history entry.
     fn adjust_setting(&mut self, ctx: &Context<Self>, key: &str, value: &str) {
         let lang = ctx.props().lang;
         let now_us = match self.playback.target() {
@@ -419,7 +419,7 @@ impl LabPage {
 
     /// Translates a shortcut into an intent and handles it.
     pub(super) fn on_shortcut(&mut self, ctx: &Context<Self>, shortcut: Shortcut) -> bool {
-        // Any other shortcut only skips the current animation.
+        // During an animation, all shortcuts but these only skip to its end.
         if !matches!(
             shortcut,
             Shortcut::Presentation

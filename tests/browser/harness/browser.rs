@@ -18,7 +18,7 @@ use super::connection::{Connection, new_runtime};
 /// The argument that makes the test executable call [`supervise`].
 pub(crate) const SUPERVISOR_ARG: &str = "--supervise-chromium";
 
-/// Generous enough for a heavily loaded machine.
+/// The time allowed for Chromium to start, generous enough for a heavily loaded machine.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Flags in addition to chromiumoxide's defaults, which disable background traffic and throttling.

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{Instant, timeout_at};
 
-/// Generous enough for a heavily loaded machine.
+/// The time allowed for a DevTools call, generous enough for a heavily loaded machine.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns a runtime that runs on the calling thread.

@@ -17,7 +17,7 @@ use super::tab::Tab;
 use super::tier::is_exhaustive;
 use super::view::View;
 
-/// Generous enough for a heavily loaded machine.
+/// The time allowed for a condition to hold, generous enough for a heavily loaded machine.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Number of move events in a drag or swipe.

@@ -10,10 +10,11 @@ use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use super::Files;
 
-/// 2000-01-01. Zip cannot represent dates before 1980, and extracted files may be zipped again.
+/// The modification time of tar entries, 2000-01-01. Zip cannot represent dates before 1980, and extracted files
+/// may be zipped again.
 const MODIFIED_UNIX_SECONDS: u64 = 946_684_800;
 
-/// Returns the Unix permissions of a file, which is executable if it names an interpreter.
+/// Returns the Unix permissions of a file, which is executable if it starts with a shebang.
 fn mode(content: &[u8]) -> u32 {
     if content.starts_with(b"#!") { 0o755 } else { 0o644 }
 }

@@ -33,7 +33,8 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
             let list = if playground::FILES.contains(&name.as_str()) { &mut optional } else { &mut files };
             list.push([url_for(&name, &content), digest.clone()]);
             if name.ends_with(".html") {
-                // Some hosts add to every page, so the service worker looks for this tag instead of hashing.
+                // Some hosts inject markup into every page, so the service worker looks for this tag instead of
+                // hashing.
                 let tag = format!("<meta name=\"faultscope-digest\" content=\"{digest}\">\n</head>");
                 fs::write(&path, String::from_utf8(content)?.replacen("</head>", &tag, 1))?;
             }

@@ -11,10 +11,10 @@ use crate::workspace;
 pub(crate) const INTERPRETER_FILE: &str = "quickjs.wasm";
 pub(crate) const EDITOR_SCRIPT_FILE: &str = "code-editor.js";
 pub(crate) const EDITOR_STYLE_FILE: &str = "code-editor.css";
-/// All of the files. `index.html` names them in meta tags.
+/// The playground's files, which `index.html` names in meta tags.
 pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITOR_STYLE_FILE];
 
-/// Writes the files, given the interpreter's module.
+/// Writes the interpreter's module and the editor's bundled script and style sheet into `site`.
 pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
     let library = CODEMIRROR.ensure_installed()?;
     let concatenate = |names: &[&str], own: &str| -> Result<String> {

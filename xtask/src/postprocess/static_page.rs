@@ -10,7 +10,7 @@ use super::text::Labels;
 use super::{minify_js, version_asset_urls};
 use crate::workspace;
 
-/// The file stem and label id of each page in the navigation.
+/// The pages in the navigation bar. Each name is both a file stem and a label id.
 const PAGES: [&str; 3] = ["course", "glossary", "tutorials"];
 
 /// Wraps `body` in the template and writes it into the site.

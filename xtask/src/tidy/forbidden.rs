@@ -31,8 +31,8 @@ const TARGET_CFGS: [&str; 4] = [
     "# [ cfg ( not ( target_family",
 ];
 
-/// The directories that may use them. The web build omits the list of all labs, which would load every lab, and
-/// runs the sandbox on the browser's WebAssembly engine.
+/// The directories that may use target-specific attributes. The web build omits the list of all labs, which would
+/// load every lab, and runs the sandbox on the browser's WebAssembly engine.
 const TARGET_SPECIFIC_DIRS: [&str; 2] = ["crates/labs/src/", "crates/sandbox/src/"];
 
 /// Finds forbidden code and text.

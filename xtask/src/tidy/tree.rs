@@ -8,9 +8,9 @@ use fs_err as fs;
 
 use super::tokens::{Token, tokenize};
 
-/// Names of build output and third-party files at any depth. `.git` is a file in a linked worktree.
+/// Names that are skipped at any depth, such as build output. `.git` is a file in a linked worktree.
 const SKIPPED_NAMES: [&str; 3] = [".git", "target", "node_modules"];
-/// Generated directories in the root.
+/// Generated directories that are skipped only in the root.
 const SKIPPED_PATHS: [&str; 2] = ["dist", "shots"];
 
 /// Files keyed by `/`-separated path from the root.

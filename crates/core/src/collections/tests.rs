@@ -10,7 +10,7 @@ use proptest::proptest;
 
 use super::*;
 
-/// Enough updates to fill several branches of the persistent map.
+/// The length of the longest update sequence, enough to fill several branches of the persistent map.
 const ROUNDS: usize = 30_000;
 
 fn hash_of(value: &impl Hash) -> u64 {

@@ -118,7 +118,8 @@ pub fn with_rule_enabled(session: &Session, rule: &str) -> RunSpec {
     run
 }
 
-/// Returns whether `property` is violated by [`TRIAL_DURATION_US`] after the run's last action.
+/// Returns whether `property` is violated when the run is simulated for [`TRIAL_DURATION_US`] past its last
+/// action.
 pub fn violates(lab: &'static Lab, run: &RunSpec, property: &str) -> bool {
     simulate(lab, run).is_some_and(|session| {
         let mut properties = session.properties().iter().filter(|known| known.id == property);

@@ -14,17 +14,17 @@ use crate::lab::{CommandConstraint, SettingConstraint, Variant};
 use crate::run::session::Session;
 use crate::strings;
 
-/// The most by which the simulator multiplies the latency of a message in order to reorder it.
+/// The largest factor by which the simulator multiplies a message's latency to reorder it.
 const REORDERING_FACTOR: u64 = 4;
 
 /// An assumption that does not hold in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AssumptionViolation {
-    /// The settings violate the constraint described by this text. The list has the deciding settings, each as
-    /// `key=value`.
+    /// The settings violate the constraint described by this text. The list holds the settings responsible, each
+    /// as `key=value`.
     Setting(LocalizedText, Vec<String>),
-    /// The commands violate the constraint described by this text. The string is the first command that does,
-    /// with its arguments. The list has the deciding settings, if any.
+    /// The commands violate the constraint described by this text. The string is the first offending command, with
+    /// its arguments. The list holds the settings responsible, if any.
     Command(LocalizedText, String, Vec<String>),
     /// The rule with this id is disabled.
     DisabledRule(&'static str),
@@ -121,8 +121,9 @@ pub(super) fn satisfies_constraints(variant: &dyn Variant, settings: &Settings, 
         && faults_from_settings(config).all(|kind| variant.info().assumptions.faults.contains(&kind))
 }
 
-/// Removes the crashes that come too soon after another server's restart for the variant's assumptions. Restarting a
-/// running server has no effect, so their repairs stay. `actions` must be sorted by time.
+/// Removes each crash that would exceed the tolerated number of servers down, counting those still recovering from
+/// a restart. The matching restarts are kept, because restarting a running server has no effect. `actions` must be
+/// sorted by time.
 pub(super) fn drop_crashes_during_recovery(
     variant: &dyn Variant,
     settings: &Settings,
@@ -153,8 +154,9 @@ pub(super) fn satisfies_command_constraints<'a>(
     constraints.all(|constraint| violating_command(settings, constraint, actions.clone()).is_none())
 }
 
-/// Returns the settings that decide a constraint, or `None` if it holds. They are those that satisfy it when reset
-/// to their defaults alone or, if there are none, those that violate it when changed alone.
+/// Returns the settings responsible for violating a constraint, or `None` if it holds. A setting is responsible if
+/// resetting it alone satisfies the constraint. If no setting does, those whose change alone violates it are
+/// returned.
 fn deciding_settings(session: &Session, holds: &dyn Fn(&Settings) -> bool) -> Option<Vec<String>> {
     let (actual, defaults) = (session.settings(), Settings::defaults(session.schema()));
     if holds(actual) {

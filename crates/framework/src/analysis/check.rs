@@ -20,13 +20,13 @@ use crate::run::session::Session;
 /// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
 pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
-/// The most by which an undecided trial is lengthened, as a multiple of its duration.
+/// The maximum length of an undecided trial, as a multiple of its original duration.
 const MAX_EXTENSION_FACTOR: u64 = 5;
 /// The number of steps between two evaluations of an undecided trial.
 const EXTENSION_STEPS: u64 = 64;
 
-/// The strategies of [`FaultPlan::Mixed`], where `None` is the nemesis. They are indexed by seed rather than drawn, so
-/// that even a short range of seeds has each in equal measure.
+/// The strategies of [`FaultPlan::Mixed`], where `None` is the nemesis. They are indexed by seed rather than
+/// chosen at random, so that even a short range of seeds covers them evenly.
 const STRATEGIES: [Option<FaultTiming>; 4] =
     [None, Some(FaultTiming::AfterEvent), Some(FaultTiming::Isolated), Some(FaultTiming::AfterTakeover)];
 
@@ -39,8 +39,8 @@ pub enum FaultPlan {
     Random(u64),
     /// Faults at random times within the variant's assumptions, using these options.
     Custom(NemesisOptions),
-    /// Random faults within the variant's assumptions, including the lab's own. Consecutive seeds take turns
-    /// between [`FaultPlan::Random`], a few long faults, faults just after an event, and faults at a new leader.
+    /// Random faults within the variant's assumptions, including the lab's own. Consecutive seeds cycle through
+    /// [`FaultPlan::Random`], a few long faults, faults just after an event, and faults at a new leader.
     Mixed(u64),
     /// Exactly these actions, in time order.
     Scheduled(Vec<ScheduledAction>),
@@ -264,7 +264,7 @@ impl Trial {
 pub(super) struct RunningTrial {
     spec: RunSpec,
     pub(super) run: Run,
-    /// See [`TrialResult::replies`].
+    /// The number of replies by outcome, as in [`TrialResult::replies`].
     replies: [u64; 3],
     cost: OperationCost,
 }
@@ -281,7 +281,8 @@ impl RunningTrial {
         }
     }
 
-    /// Executes at most `max_steps` steps up to `until_us` and [`MAX_TRIAL_STEPS`]. Returns whether there were any.
+    /// Executes at most `max_steps` steps up to `until_us` and [`MAX_TRIAL_STEPS`]. Returns whether any step was
+    /// executed.
     pub(super) fn play(&mut self, until_us: u64, max_steps: u64) -> bool {
         let max_steps = max_steps.min(MAX_TRIAL_STEPS - self.run.len());
         let played = self.run.play_with_observer(until_us, max_steps, |_, step| {

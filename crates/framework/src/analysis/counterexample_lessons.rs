@@ -19,7 +19,8 @@ pub static REPLAY_LESSON: LessonSource =
 pub static CHALLENGE_LESSON: LessonSource =
     LessonSource { id: "break-it", title: strings::CHALLENGE_TRY, is_core: false, text: "" };
 
-/// The time simulated after a counterexample's last action, in microseconds. Matches the tests.
+/// The time simulated after a counterexample's last action, in microseconds. The tests of stored counterexamples
+/// use the same limit.
 const TAIL_US: u64 = 10_000_000;
 /// The number of steps before a violation at which a search starts.
 const SEARCH_LEAD_STEPS: u64 = 4;

@@ -27,7 +27,7 @@ pub const MAX_TRIALS: u64 = 1_000_000;
 pub struct ExperimentRun {
     /// The experiment's definition.
     pub experiment: &'static Experiment,
-    /// The setting values.
+    /// The values of the experiment's settings.
     pub settings: Settings,
     /// The seed from which all trial seeds are derived.
     pub seed: u64,

@@ -94,7 +94,7 @@ struct CorrectAlternative {
     has_rule: bool,
 }
 
-/// The current batch has no replays left.
+/// The error returned when the current batch has no replays left.
 #[derive(Debug, thiserror::Error)]
 #[error("the replay budget is exhausted")]
 struct OutOfBudget;
@@ -256,8 +256,8 @@ impl CauseSearch {
 
     /// Finds causes among the non-default settings.
     ///
-    /// Resetting almost any number shifts the run in time, so that its faults miss their moment. If `has_faults`,
-    /// a number is therefore tried only if it violates an assumption.
+    /// Resetting almost any numeric setting shifts the run in time, so that its faults hit a different state. If
+    /// `has_faults`, a numeric setting is therefore tried only if it violates an assumption.
     fn setting_causes(&mut self, max: usize, has_faults: bool) -> Result<Vec<Cause>, OutOfBudget> {
         let violations = assumptions::violations(&self.session, self.until_us);
         let violates_assumption = |key: &str| {
@@ -272,7 +272,7 @@ impl CauseSearch {
                     && matches!(setting.kind, SettingKind::Choice { .. } | SettingKind::Rules { .. })
             })
         };
-        // That another program behaves differently explains nothing.
+        // Resetting the user's program replaces the whole protocol, so it does not identify a cause.
         let keys =
             self.spec.settings.iter().map(|(key, _)| key.clone()).filter(|key| key != code_setting::KEY);
         let keys: Vec<String> =
@@ -444,7 +444,7 @@ fn find_correct_alternatives(session: &Session, spec: &RunSpec, until_us: u64) -
     let fingerprint =
         |session: &Session| session.run().state_at(until_us, COMPARED_STEPS).world.fingerprint();
     let own_fingerprint = open(spec).as_ref().map(fingerprint);
-    // A variant's presets are its defaults, which a run spec omits.
+    // List every setting, because a run spec omits defaults and those differ between variants.
     let value =
         |setting: &Setting| Some((setting.key.to_owned(), session.settings().get(setting.key)?.to_string()));
     let settings: Vec<(String, String)> = session.schema().iter().filter_map(value).collect();
@@ -457,9 +457,9 @@ fn find_correct_alternatives(session: &Session, spec: &RunSpec, until_us: u64) -
             matches!(violation, AssumptionViolation::Fault(_) | AssumptionViolation::TooManyDown { .. })
         });
         if !exceeds_fault_model {
-            let imitation =
+            let same_settings =
                 RunSpec { variant: variant.to_owned(), settings: settings.clone(), ..spec.clone() };
-            let has_rule = open(&imitation).as_ref().map(fingerprint) == own_fingerprint;
+            let has_rule = open(&same_settings).as_ref().map(fingerprint) == own_fingerprint;
             correct_alternatives.push((
                 schema_distance(session.schema(), switched.schema()),
                 CorrectAlternative { variant, has_rule },

@@ -75,7 +75,7 @@ impl FaultLevel {
         }
     }
 
-    /// Generates a seed's faults. Consecutive seeds take turns between the ways of timing them.
+    /// Generates a seed's faults. Consecutive seeds cycle through the timing strategies.
     fn actions(self, trial: &Trial, config: &SimConfig) -> Vec<ScheduledAction> {
         let Trial { variant, settings, seed, until_us, .. } = trial;
         let nemesis =
@@ -90,8 +90,8 @@ impl FaultLevel {
         }
     }
 
-    /// Returns one long fault of the level's hardest kind, or a brief crash of the whole cluster. Servers take turns
-    /// as the victim, so that a fixed leader is hit.
+    /// Returns one long fault of the level's hardest kind, or a brief crash of the whole cluster. The victim
+    /// rotates with the seed, so that some seed hits a fixed leader.
     fn lasting_fault(self, seed: u64, config: &SimConfig, window_end_us: u64) -> Vec<ScheduledAction> {
         let start_us =
             RandomStream::new(seed, "lasting fault").in_range(window_end_us / 8..window_end_us / 2 + 1);
@@ -151,7 +151,7 @@ impl Violation {
     }
 }
 
-/// Says what went wrong in a run that violates the property `id`.
+/// Describes how a shrunk run violates the property `id`.
 pub fn describe_failure(lab: &Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> String {
     match &shrunk.verdict {
         PropertyVerdict::Violated { evidence, .. } => lab.describe_evidence(id, evidence, lang),

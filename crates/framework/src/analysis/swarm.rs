@@ -1,8 +1,8 @@
 //! Swarm testing (Groce et al. 2012, "Swarm Testing"): each trial draws its own settings, a subset of the
 //! tolerated fault kinds and a few commands.
 //!
-//! Leaving features out matters as much as adding them: later traffic often repairs a stuck protocol, so some
-//! bugs show only with one client, a load that ends or a single fault.
+//! Leaving features out matters as much as adding them: later traffic often repairs a stuck protocol, so some bugs
+//! show only with one client, a finite workload or a single fault.
 
 use std::ops::Range;
 
@@ -26,23 +26,23 @@ use crate::lab::schema::{
 
 /// The mean number of settings that a trial changes.
 const MEAN_CHANGES: u64 = 3;
-/// The largest count that is drawn unless the default is larger, which keeps clusters and loads small.
+/// The largest count that is drawn unless the default is larger, which keeps clusters and workloads small.
 const MAX_COUNT: u64 = 9;
-/// The smallest upper limit of a count that sets the length of a load.
+/// The threshold for recognising a workload length: a count setting whose maximum is at least this is one.
 const MIN_LOAD_LIMIT: u64 = 1_000_000;
-/// The exclusive upper bound on the length of a finite load, in commands.
+/// The exclusive upper bound on the length of a finite workload, in commands.
 const MAX_FINITE_LOAD: u64 = 128;
 /// The largest probability that is drawn, in parts per million.
 const MAX_PPM: u64 = 200_000;
 /// The maximum number of commands in a trial.
 const MAX_COMMANDS: u64 = 3;
-/// The longest time by which a command closely follows another action, in microseconds.
+/// The maximum delay between an action and a command that is meant to race with it, in microseconds.
 const MAX_RACE_US: u64 = 16_000;
-/// The number of steps without faults after which a trial that owes nothing ends.
+/// The number of fault-free steps after which a trial with no pending obligation ends early.
 const QUIET_STEPS: u64 = 4_096;
-/// The number of times that settings outside the variant's assumptions are drawn again.
+/// The maximum number of retries when the drawn settings are outside the variant's assumptions.
 const MAX_REDRAWS: u32 = 12;
-/// One in this many trials has a burst of short, overlapping faults.
+/// The inverse of the probability that a trial has a burst of short, overlapping faults.
 const BURST_ONE_IN: u64 = 6;
 /// The range of the mean time between the faults of a burst, in microseconds.
 const BURST_GAP_US: Range<u64> = 8_000..32_000;
@@ -83,7 +83,7 @@ impl Trial {
         let all_faults = nemesis(self.variant, &settings, &config, seed, self.until_us);
         let kinds = all_faults.kinds.iter().copied().filter(|_| draws.one_in(2)).collect();
         let max_faults = draws.choose(&[0, 1, 1, 2, 4, 8, u32::MAX, u32::MAX]).unwrap_or_default();
-        // A short window meets the start of the run, where a finite load is still in progress.
+        // A short window concentrates faults at the start of the run, while a finite workload is still active.
         let end_us = all_faults.window_us.end >> draws.in_range(0..4);
         let nemesis = Nemesis { kinds, max_faults, window_us: 0..end_us, ..all_faults };
         let mut actions = match draws.choose(&STRATEGIES).flatten() {
@@ -137,20 +137,21 @@ impl Trial {
     }
 
     /// Runs the trial with settling time, but ends it early once it has run without faults for
-    /// [`MIN_SETTLE_TIME_US`] and [`QUIET_STEPS`] and owes nothing. Some settings allow minutes for settling.
+    /// [`MIN_SETTLE_TIME_US`] and [`QUIET_STEPS`], if no request is stalled and no property is violated or
+    /// undecided. Some settings allow minutes for settling.
     fn evaluate_until_settled(self) -> (Self, TrialResult) {
         let min_us = self.until_us;
         let mut trial = self.with_settling_time();
         let mut execution = RunningTrial::new(&trial);
         let last_action_us = execution.run.actions().last().map_or(0, |scheduled| scheduled.time.at_us);
         execution.play(min_us.max(last_action_us.saturating_add(MIN_SETTLE_TIME_US)), u64::MAX);
-        let is_owed = |result: &PropertyResult| result.is_violated() || result.verdict.is_undecided();
+        let is_open = |result: &PropertyResult| result.is_violated() || result.verdict.is_undecided();
         let mut checked_us = execution.run.head().world.now_us();
         while execution.play(trial.until_us, QUIET_STEPS) {
             let world = &execution.run.head().world;
             let is_stalled = oldest_request(world).is_some_and(|(_, called_us)| called_us <= checked_us);
             checked_us = world.now_us();
-            if !is_stalled && !trial.evaluate_properties(&execution.run).iter().any(is_owed) {
+            if !is_stalled && !trial.evaluate_properties(&execution.run).iter().any(is_open) {
                 trial.until_us = checked_us;
                 break;
             }
@@ -158,7 +159,8 @@ impl Trial {
         trial.finish(execution)
     }
 
-    /// Replaces the setting `loss_ppm` with actions that lose as many messages until the trial's end or last action.
+    /// Replaces the setting `loss_ppm` with actions that apply the same loss rate until the trial's end or its
+    /// last action, whichever is later.
     fn with_temporary_loss(mut self) -> Self {
         let loss = |at_us, probability_ppm| ScheduledAction {
             time: ActionTime { at_us, after_steps: 0 },
@@ -208,7 +210,7 @@ fn draw_settings(
     settings
 }
 
-/// With probability 1/2, draws a finite length for a load or, if `is_minimal`, reduces a small count to one.
+/// With probability 1/2, draws a finite length for a workload or, if `is_minimal`, reduces a small count to one.
 /// Independent draws would hardly ever give one server and one client together.
 fn draw_small_count(draws: &mut RandomStream, setting: &Setting, is_minimal: bool) -> Option<u64> {
     let (SettingKind::Number { min, max, .. }, SettingValue::Number(default), Unit::Count) =

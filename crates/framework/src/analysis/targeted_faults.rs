@@ -19,15 +19,16 @@ use crate::analysis::random_stream::RandomStream;
 use crate::lab::schema::Settings;
 use crate::lab::{LabFault, Variant};
 
-/// The way in which a run's faults are timed.
+/// A strategy for timing a run's faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FaultTiming {
     /// A few long faults, one at a time, with quiet periods between them.
     Isolated,
-    /// Each fault follows a note, message or reply. Every name is equally likely, however rare its steps are.
+    /// Each fault follows a note, message or reply. Each event name is equally likely to be chosen, however rarely
+    /// it occurs.
     AfterEvent,
-    /// Each fault hits the server that has just started to do what only one server does without faults, such as
-    /// a new leader.
+    /// Each fault hits a server that has just taken over a role, such as a new leader. A role is recognised by
+    /// events that only one server causes during a fault-free warm-up.
     AfterTakeover,
 }
 
@@ -101,7 +102,7 @@ struct FaultInjector<'a> {
     fault_count: u32,
 }
 
-/// Generates faults and their repairs, sorted by time. They keep to the seed, kinds, window, `max_down` and
+/// Generates faults and their repairs, sorted by time. They respect the seed, kinds, window, `max_down` and
 /// `max_faults` of `nemesis`, and every repair is within the window.
 pub(super) fn generate(
     strategy: FaultTiming,
@@ -212,7 +213,7 @@ impl FaultInjector<'_> {
                 true => self.draws.log_uniform(timeout_us / 512..timeout_us / 4),
                 false => self.draws.in_range(2 * timeout_us..6 * timeout_us),
             };
-            // The last victim sometimes stays away for long enough to miss the takeover.
+            // Sometimes delay the previous fault's repair, so that its victim misses the takeover.
             let overlap_us = if self.draws.one_in(2) { self.draws.in_range(0..timeout_us / 2) } else { 0 };
             self.shorten_outstanding(overlap_us);
             if let Some(kind) = self.draws.choose(&kinds) {
@@ -250,8 +251,8 @@ impl FaultInjector<'_> {
         all.into_iter().filter(|_| self.draws.one_in(2)).chain(first).collect()
     }
 
-    /// Returns the events that one server has caused repeatedly and no other node at all or, if servers have no such
-    /// roles, all events.
+    /// Returns the events that identify a role: those that one server has caused repeatedly and no other node has
+    /// caused. Falls back to all events if there are none.
     fn role_events(&self) -> Vec<&'static str> {
         let node_count = |name: &str| self.events.keys().filter(|(other, _)| *other == name).count();
         let exclusive = self.events.iter().filter(|((name, node), occurrences)| {

@@ -157,8 +157,8 @@ impl PropertyVerdict {
         matches!(self, Self::Violated { .. } | Self::Unmet { .. })
     }
 
-    /// Returns whether something was owed but the run could not decide it. Unlike a property that was never
-    /// exercised, this may hide a violation.
+    /// Returns whether the property was exercised but the run could not decide it. Unlike a property that was
+    /// never exercised, this may hide a violation.
     pub const fn is_undecided(&self) -> bool {
         use InconclusiveReason::{FaultActive, ManualSchedule, TooSoon};
         matches!(
@@ -289,7 +289,7 @@ pub fn evaluate_property(session: &Session, property: &Property) -> PropertyResu
 }
 
 /// Computes the verdict for a run that ended at `end_us` in the given state. `is_over` means that no actions
-/// remain scheduled.
+/// remain scheduled, and `needed_us` is the liveness timeout.
 pub fn evaluate(
     property: &Property,
     state: &SimState,

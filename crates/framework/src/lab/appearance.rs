@@ -23,7 +23,7 @@ pub enum Outline {
     Tentative,
 }
 
-/// The severity of a remark.
+/// The severity of a status remark, metric or log line, which determines its colour.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Severity {
     /// Normal operation.

@@ -6,13 +6,13 @@
 
 use faultscope_sim::RunSpec;
 
-/// The key of the setting.
+/// The key of the setting that holds the program.
 pub const KEY: &str = "code";
 /// The value that selects the task's starter.
 pub const STARTER: &str = "starter";
 /// The value that selects the task's reference solution.
 pub const SOLUTION: &str = "solution";
-/// The maximum size of a program, in bytes. Its encoding fits a run spec, whatever characters it has.
+/// The maximum size of a program, in bytes. Any program of this size fits in a run spec once encoded.
 pub const MAX_SOURCE_BYTES: usize = 32_000;
 
 const PREFIX: &str = "js";
@@ -42,7 +42,8 @@ pub fn encode(source: &str) -> Option<String> {
     Some(value)
 }
 
-/// Decodes a value that [`encode`] returned. Returns `None` for any other, including the two names.
+/// Decodes a value that [`encode`] returned. Returns `None` for any other value, including `starter` and
+/// `solution`.
 pub fn decode(value: &str) -> Option<String> {
     let mut symbols = value.strip_prefix(PREFIX)?.bytes().filter(|&symbol| symbol != b'+');
     let hex =
@@ -63,7 +64,7 @@ pub fn decode(value: &str) -> Option<String> {
     String::from_utf8(bytes).ok().filter(|source| source.len() <= MAX_SOURCE_BYTES)
 }
 
-/// Replaces the program of a run, and drops the old one's fingerprint.
+/// Replaces the program of a run, and clears the fingerprint, which no longer applies.
 pub fn set(spec: &mut RunSpec, value: String) {
     spec.settings.retain(|(key, _)| key != KEY);
     spec.settings.push((KEY.to_owned(), value));

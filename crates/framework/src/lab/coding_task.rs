@@ -11,7 +11,7 @@ use crate::lab::units::format_time;
 use crate::lab::{Lab, code_setting};
 use crate::strings;
 
-/// A task, and the programs that come with it.
+/// A programming exercise: its statement, starter program and reference solution.
 pub struct CodingTask {
     /// The lab that the task belongs to.
     pub lab: &'static Lab,
@@ -23,7 +23,8 @@ pub struct CodingTask {
     pub starter: &'static str,
     /// A program that passes every fault level.
     pub solution: &'static str,
-    /// Returns the handler that ran in a step, or else one that has stopped its node, given the world after it.
+    /// Returns the handler call made in a step, given the world after that step. If there was none, returns a call
+    /// whose error stopped its node, if any.
     pub handler_call: fn(&World, &Step) -> Option<HandlerCall>,
 }
 
@@ -43,13 +44,13 @@ impl CodingTask {
 /// One call of a program's handler.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HandlerCall {
-    /// The node that ran it.
+    /// The node that ran the handler.
     pub node: NodeId,
     /// The handler's name, such as `onMessage`.
     pub handler: &'static str,
     /// The argument after `node` as JSON, or an empty string.
     pub argument: String,
-    /// The lines that it logged.
+    /// The lines that the handler logged.
     pub log: Vec<String>,
     /// The error that stopped the node, and its 1-based line if that is known.
     pub error: Option<(String, Option<u32>)>,
@@ -66,7 +67,7 @@ pub struct OperationCost {
     pub messages: u64,
     /// The sum of the successful operations' latencies, in microseconds.
     pub total_latency_us: u64,
-    /// The highest of them, in microseconds.
+    /// The highest latency of a successful operation, in microseconds.
     pub max_latency_us: u64,
 }
 
@@ -102,7 +103,7 @@ impl OperationCost {
         self.total_latency_us.checked_div(self.successes)
     }
 
-    /// Returns the texts for messages per operation and for latency, once an operation has succeeded.
+    /// Formats the messages per operation and the latency, or returns `None` if no operation has succeeded.
     pub fn describe(&self, lang: Lang) -> Option<[String; 2]> {
         let round = |us: u64| format_time((us + 500) / 1_000 * 1_000);
         let (mean, max) = (round(self.mean_latency_us()?), round(self.max_latency_us));

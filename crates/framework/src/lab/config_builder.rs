@@ -20,7 +20,8 @@ pub(crate) fn is_inapplicable_setting(lab: &Lab, schema: &[Setting], key: &str) 
     !has(schema) && lab.variants.iter().any(|variant| has(&variant.settings()))
 }
 
-/// Returns each changed setting that another one leaves without effect: its key, and both as `key=value`.
+/// Returns the non-default settings that have no effect because another setting overrides them. Each entry holds
+/// the key, then the overridden and overriding settings as `key=value`.
 pub fn overridden_settings(variant: &dyn Variant, settings: &Settings) -> Vec<(&'static str, [String; 2])> {
     let overridden = |setting: &Setting| {
         let value = settings.get(setting.key).filter(|value| *value != setting.default_value())?;

@@ -7,12 +7,12 @@ use faultscope_sim::{Action, Status, World};
 use crate::lab::i18n::LocalizedText;
 use crate::strings;
 
-/// One direct control.
+/// A button, slider or text field beside a lab's diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Control {
     /// The label, such as "Crash the leader".
     pub label: LocalizedText,
-    /// The effect.
+    /// The type of control and the actions or setting that it applies.
     pub kind: ControlKind,
 }
 

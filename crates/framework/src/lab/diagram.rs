@@ -48,8 +48,8 @@ const MARGIN: f64 = 12.0;
 pub struct MessageStyle {
     /// The text of the message's pill, such as `PREPARE`. If empty, the payload travels alone.
     pub label: String,
-    /// The data that the message carries, drawn as it is when stored. It is kept longer than the label when
-    /// space is short, and colours the dot that replaces both.
+    /// The data that the message carries, drawn as it is when stored. When space is short, the label is dropped
+    /// first. If neither fits, the message is a dot in the payload's colour.
     pub payload: Option<Chip>,
     /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot.
     pub is_background: bool,
@@ -76,7 +76,7 @@ impl MessageStyle {
 /// The position of a node's body.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct NodePlacement {
-    /// The node.
+    /// The id of the placed node.
     pub id: NodeId,
     /// The bounds of the body, including a disc's timer arc. Messages start and end at its edge.
     pub bounds: Rect,
@@ -150,8 +150,8 @@ impl<'a> Diagram<'a> {
         text.get(self.lang())
     }
 
-    /// Returns the time in microseconds and the evidence of the first violation of an invariant, if it has
-    /// happened by now and no open question would be answered by it.
+    /// Returns the time in microseconds and the evidence of the first violation of an invariant, if there has been
+    /// one. Returns `None` while a question is open, because it could reveal the answer.
     pub fn violation(&self, property: &str) -> Option<(u64, &'a Evidence)> {
         let found =
             self.source.properties.iter().find(|known| known.id == property && known.is_violated())?;

@@ -1,4 +1,4 @@
-//! The damage that a whole run does, such as writes lost or requests failed.
+//! The impact of faults over a whole run, such as writes lost or requests failed.
 //!
 //! A property stops at its first violation. These figures cover the run to its end.
 
@@ -17,7 +17,7 @@ pub struct ImpactCount {
     pub label: LocalizedText,
     /// The number of affected items.
     pub count: u64,
-    /// The number of all items.
+    /// The total number of items, affected or not.
     pub total: u64,
 }
 

@@ -35,7 +35,7 @@ pub enum KeyOperation {
     Write(u64),
     /// Removes the value, as if it had never been written.
     Delete,
-    /// Sets the value to the second if it equals the first.
+    /// Sets the value to the second argument if it currently equals the first.
     CompareAndSet(u64, u64),
 }
 
@@ -156,7 +156,8 @@ impl<P: Protocol> Linearizable<P> {
         Some(match reply.outcome()? {
             Outcome::Ok => match reply.get().and_then(self.adapter.result) {
                 Some(result) => CallOutcome::Completed(result),
-                // Left pending, each such read would multiply the configurations to explore.
+                // Abandon a call without a result. If it stayed pending, it would multiply the configurations to
+                // explore.
                 None => CallOutcome::Indeterminate,
             },
             Outcome::Fail => CallOutcome::Failed,

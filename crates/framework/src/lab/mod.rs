@@ -111,7 +111,7 @@ pub struct Lab {
     pub spelling: &'static [(&'static str, &'static str)],
     /// The lesson files, starting with the core path.
     pub lessons: &'static [LessonSource],
-    /// The id of each lesson that was merged into another, with the other's id.
+    /// Redirects for merged lessons, as `(old id, current id)`.
     pub lesson_redirects: &'static [(&'static str, &'static str)],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
@@ -423,7 +423,7 @@ pub struct CommandConstraint {
 pub struct LabFault {
     /// The command, written as in a link without its node: `answer.never`.
     pub command: String,
-    /// The command that ends the fault, or `None` if it is left to the protocol.
+    /// The command that ends the fault, or `None` if the protocol must recover by itself.
     pub repair: Option<&'static str>,
 }
 
@@ -523,7 +523,7 @@ pub trait Variant: Sync {
     /// - order is irrelevant in any list, set or tuple that contains only nodes.
     ///
     /// The reduction is off while clients have workload left, because a generated command may name a node.
-    /// `labs/tests/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
+    /// `crates/labs/tests/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>>;
 
     /// Returns the time that a healed world may need to satisfy its liveness properties, in microseconds.
@@ -544,10 +544,10 @@ pub trait Variant: Sync {
     /// whether the variant is correct. The web build, which does not inject them, returns none.
     fn lab_faults(&self, node: &Node, settings: &Settings) -> Vec<LabFault>;
 
-    /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
+    /// Returns the key of the setting, if any, whose current value overrides the setting `key`.
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str>;
 
-    /// Creates the meter of the damage that a run does, if the lab has figures of its own.
+    /// Creates the meter for lab-specific impact figures, such as writes lost, if the lab has any.
     fn impact_meter(&self) -> Option<Box<dyn impact::ImpactMeter>>;
 
     /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
@@ -557,7 +557,7 @@ pub trait Variant: Sync {
     /// partitioned nodes.
     fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason>;
 
-    /// Returns the task, if the user writes the variant's servers.
+    /// Returns the coding task, if the variant's servers run a user's program.
     fn coding_task(&self) -> Option<&'static CodingTask>;
 
     /// Returns whether the variant claims the property `id`. Every variant claims request liveness.

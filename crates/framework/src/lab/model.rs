@@ -125,7 +125,7 @@ pub trait LabModel: Sync {
         Vec::new()
     }
 
-    /// Returns the key of the setting whose value leaves the setting `key` without effect, if there is one.
+    /// Returns the key of the setting, if any, whose current value overrides the setting `key`.
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
         let _ = (key, settings);
         None
@@ -139,7 +139,7 @@ pub trait LabModel: Sync {
         (Self::STATE)(node)
     }
 
-    /// Creates the meter of the damage that a run does.
+    /// Creates the meter for lab-specific impact figures, such as writes lost.
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
         None
     }
@@ -151,7 +151,7 @@ pub trait LabModel: Sync {
         None
     }
 
-    /// Returns the task, if the user writes the variant's servers.
+    /// Returns the coding task, if the variant's servers run a user's program.
     fn coding_task(&self) -> Option<&'static CodingTask> {
         None
     }

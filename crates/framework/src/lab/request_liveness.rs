@@ -48,8 +48,8 @@ impl StallReason {
     }
 }
 
-/// Creates the property, or returns `None` if the variant has no client commands. A coding task has none
-/// either: its clients time out, which this property would count as an answer.
+/// Creates the property, or returns `None` if the variant has no client commands. Also returns `None` for a coding
+/// task, because its clients time out and a timeout would count as a reply.
 pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> {
     let has_clients = variant.commands().iter().any(|command| command.target.is_client())
         && variant.coding_task().is_none();

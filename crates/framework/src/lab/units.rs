@@ -48,7 +48,7 @@ pub fn format_log_time(at_us: u64) -> String {
     format!("{}.{}", format_thousands(at_us / 1000), at_us % 1000 / 100)
 }
 
-/// Formats `number / 10^decimals` without trailing zeros: `scaled(1500, 3)` is `1.5`.
+/// Formats `number / 10^decimals` without trailing zeros: `format_scaled(1500, 3)` is `1.5`.
 pub fn format_scaled(number: u64, decimals: u32) -> String {
     let unit = 10_u64.pow(decimals);
     let (whole, fraction) = (number / unit, number % unit);

@@ -12,8 +12,8 @@ use crate::lab::i18n::Lang;
 use crate::run::session::{EventRow, Session};
 use crate::strings;
 
-/// The replay batching scale. Lines up to an eighth of this many steps apart share one replay.
-const REPLAY_STEPS: u64 = 4_000;
+/// The largest gap, in steps, between two lines that share one replay.
+const MAX_GAP_STEPS: u64 = 500;
 
 /// One line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -156,7 +156,7 @@ pub fn lines(session: &Session, steps: &[u64], lang: Lang) -> Vec<LogLine> {
     let mut lines = Vec::with_capacity(steps.len());
     let mut rest = steps;
     while let Some(&first) = rest.first() {
-        let count = rest.windows(2).take_while(|pair| pair[1] - pair[0] <= REPLAY_STEPS / 8).count() + 1;
+        let count = rest.windows(2).take_while(|pair| pair[1] - pair[0] <= MAX_GAP_STEPS).count() + 1;
         let (batch, later) = rest.split_at(count);
         session.run().replay(first, batch[count - 1], |sim_state, step| {
             if batch.binary_search(&step.number).is_ok() {

@@ -415,9 +415,9 @@ pub struct RunSummary {
     pub commands: u64,
     /// The number of replies by outcome.
     pub replies: collections::VecMap<&'static str, u64>,
-    /// The lab's own figures for the damage done by the last step.
+    /// The lab-specific impact figures, such as writes lost, up to the last step.
     pub impact: Vec<ImpactCount>,
-    /// The client that went longest between two successful replies, and that time in microseconds.
+    /// The client with the longest gap between two successful replies, and that gap in microseconds.
     pub longest_gap: Option<(NodeId, u64)>,
     /// The result for each property at the last step.
     pub verdicts: Vec<PropertyResult>,
@@ -543,7 +543,7 @@ impl RunSummary {
         })
     }
 
-    /// Formats the summary as human-readable lines: the result, the damage, each verdict and then statistics.
+    /// Formats the summary as human-readable lines: the result, the impact, each verdict and then statistics.
     pub fn format(&self, lang: Lang) -> String {
         let mut lines = vec![self.format_field(strings::SUMMARY_RESULT, self.format_result(lang), lang)];
         lines.extend(assumptions::summarize(&self.assumption_violations, lang));

@@ -73,8 +73,8 @@
 //!   (10 s by default), and each `allow VERB TIMES` a budget. Restart, resume, heal and release are free. The
 //!   `solve until …` and `solve do …` lines form one solution; tests check that it succeeds and that doing
 //!   nothing fails. The `explanation` is shown once the goal is reached by any means.
-//! - `hide-diagram`: shows only the on-call [`Console`](crate::lab::on_call_console::OnCallConsole) instead of the diagram,
-//!   until the goal is reached or the reader gives up.
+//! - `hide-diagram`: shows only the on-call [console](crate::lab::on_call_console::OnCallConsole) instead of
+//!   the diagram, until the goal is reached or the reader gives up.
 //!
 //! An `until` fails the lesson after 60 s of virtual time or 200,000 steps.
 //!
@@ -160,7 +160,7 @@ pub enum LessonErrorKind {
     Run(OpenError),
     /// An `until` predicate never became true. Holds its source and the starting step.
     NotReached(String, u64),
-    /// A claimed predicate is false. Holds its source and the step.
+    /// An `assert` predicate is false. Holds its source and the step.
     ClaimFails(String, u64),
     /// The stored solution misses the goal or exceeds its budget.
     SolutionFails,

@@ -5,7 +5,8 @@
 //! lesson=57.dGl0bGUgT3Vy...                     the lesson alone, which names its own run
 //! ```
 //!
-//! The lesson is its length in bytes, which reveals a truncated link, and its UTF-8 text as unpadded base64url.
+//! The lesson is encoded as its length in bytes, a dot, and its UTF-8 text in unpadded base64url. The length makes
+//! truncation detectable.
 
 use data_encoding::BASE64URL_NOPAD;
 

@@ -93,8 +93,8 @@ impl LessonProgress {
 
     /// Opens a lesson at the one-based `step`, alongside a session opened from a link.
     ///
-    /// An untouched session moves to that step. Any other keeps its run. If that run is the lesson's own, the
-    /// exact cursor time, which links do not store, is restored.
+    /// A session that is still at the lesson's start moves to that step. Any other keeps its run. If that run is
+    /// the lesson's own, the exact cursor time, which links do not store, is restored.
     ///
     /// # Errors
     /// Returns [`LessonError`] if the lesson cannot be parsed or played.
@@ -111,7 +111,7 @@ impl LessonProgress {
         // Students may each have their own seed, so use the link's seed if the lesson works with it.
         let (session, player, start) =
             play_to_step(&lesson.with_seed(linked.seed())).or_else(|_: LessonError| play_to_step(&lesson))?;
-        // See `scenario_link`.
+        // A link from `scenario_link` omits the actions, so the lesson must supply them.
         let is_scenario =
             linked.run().actions().is_empty() && lesson.steps.iter().any(|step| step.hides_diagram);
         let is_untouched =

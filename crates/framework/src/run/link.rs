@@ -104,7 +104,7 @@ pub fn decompress_prefix(link: &str) -> Option<String> {
 
 /// The header and payload of a compressed link.
 struct CompressedLink {
-    /// The length of the decompressed text.
+    /// The length of the decompressed text, in bytes.
     length: usize,
     stored_checksum: [u8; 2],
     payload: Vec<u8>,

@@ -330,7 +330,7 @@ impl EvalContext<'_> {
             ConditionKind::Message { event, name, from, to } => {
                 (self.message(*event, name, *from, *to), self.node())
             }
-            ConditionKind::Property { test: token, id } => (self.property(*token, id), None),
+            ConditionKind::Property { test, id } => (self.property(*test, id), None),
         }
     }
 
@@ -669,10 +669,10 @@ fn parse_message(event: MessageEvent, tokens: &[Token]) -> Result<ConditionKind,
     }
 }
 
-fn parse_property(token: PropertyTest, tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
+fn parse_property(test: PropertyTest, tokens: &[Token]) -> Result<ConditionKind, ParsePredicateError> {
     let (id, rest) = expect_token(tokens, "broken PROPERTY")?;
     expect_end(rest)?;
-    Ok(ConditionKind::Property { test: token, id: id.to_owned() })
+    Ok(ConditionKind::Property { test, id: id.to_owned() })
 }
 
 #[cfg(test)]

@@ -78,7 +78,7 @@ pub struct Session {
     active: BranchState,
     tree: BranchTree,
     panels: Vec<String>,
-    /// The link that stands in for the run while its actions would reveal the answer to an exercise.
+    /// The link displayed instead of the run's while its actions would reveal the answer to an exercise.
     scenario_link: Option<String>,
     /// The text of the user's lesson that the link carries.
     user_lesson: Option<Arc<str>>,
@@ -267,8 +267,8 @@ impl Session {
         true
     }
 
-    /// Makes a run spec without a cursor open after all nodes have booted, whereas analyses start at step 0, and
-    /// queues a notification for each setting that has no effect.
+    /// Queues a notification for each setting that has no effect. If the run spec has no cursor, also makes
+    /// loading end after the boot steps instead of at step 0, where analyses start.
     pub fn prepare_for_display(&mut self) {
         for (_, pair) in overridden_settings(self.variant, &self.settings) {
             self.events.push(SessionEvent::OverriddenSetting(pair));
@@ -350,7 +350,7 @@ impl Session {
         &self.schema
     }
 
-    /// Returns the setting values.
+    /// Returns the values of the run's settings.
     pub fn settings(&self) -> &Settings {
         &self.settings
     }

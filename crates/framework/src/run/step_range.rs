@@ -18,14 +18,14 @@ impl StepRange {
         Self { first: before + 1, last: session.run().steps_until(until_us) }
     }
 
-    /// Clamps the span to the simulated steps.
+    /// Clamps the range to the simulated steps.
     pub(crate) fn clamp_to(self, session: &Session) -> Self {
         Self { first: self.first.max(1), last: self.last.min(session.len()) }
     }
 }
 
 impl From<u64> for StepRange {
-    /// Returns the span `1..=last`.
+    /// Returns the range `1..=last`.
     fn from(last: u64) -> Self {
         Self { first: 1, last }
     }

@@ -15,7 +15,7 @@ const MAX_POSSIBLE_VALUES: usize = 32;
 /// The question that a search answers.
 #[derive(Clone, Copy)]
 enum SearchQuery {
-    /// Is the prefix with this many completions linearizable?
+    /// Tests whether the prefix with this many completions is linearizable.
     Prefix(usize),
     /// Tests whether the operation could have read this state.
     Read(State),
@@ -23,17 +23,19 @@ enum SearchQuery {
     Example,
 }
 
-/// An explanation in progress.
+/// An incremental search for the explanation of a violation.
 pub(super) struct Explainer<'a> {
     register: Register<'a>,
-    /// The orders of all successful completions, ascending.
+    /// The positions in real-time order of all successful completions, ascending.
     completions: Vec<u32>,
-    /// The numbers of completions in the longest prefix known to be linearizable, and in the shortest refuted.
+    /// The length, in completions, of the longest prefix known to be linearizable.
     ordered: usize,
+    /// The length, in completions, of the shortest prefix known not to be linearizable.
     refuted: usize,
     /// Whether the last operation of the refuted prefix is known to observe an impossible value.
     is_stale: bool,
-    /// The distance of the next probe beyond `ordered`. A search usually fails close to the cause.
+    /// The number of completions by which the next probe extends `ordered`. It starts at 1 and doubles, because a
+    /// search usually fails close to the cause.
     stride: usize,
     /// The remaining probes for possible values, once the operation is known.
     candidates: Option<Vec<SearchQuery>>,
@@ -44,7 +46,7 @@ pub(super) struct Explainer<'a> {
 }
 
 impl<'a> Explainer<'a> {
-    /// Starts from the search that refuted the whole register.
+    /// Creates an explainer from the search that refuted the key's whole history.
     pub(super) fn new(register: Register<'a>, search: &Search, budget: u64) -> Self {
         let mut completions: Vec<u32> = register.ops.iter().map(|op| op.completed).collect();
         completions.retain(|&completed| completed != NEVER);
@@ -66,7 +68,7 @@ impl<'a> Explainer<'a> {
         explainer
     }
 
-    /// Takes one turn, and returns the explanation once it is complete or out of budget.
+    /// Does one turn of work, and returns the explanation once it is complete or the budget is exhausted.
     pub(super) fn advance(&mut self) -> Option<Violation> {
         if self.work >= self.budget || self.possible_values.len() >= MAX_POSSIBLE_VALUES {
             return Some(self.violation());

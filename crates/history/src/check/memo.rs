@@ -1,6 +1,7 @@
-//! The configurations from which a search has failed.
+//! The memo table of configurations from which the search found no linearization.
 
-/// The number of words of an entry before its key: the previous entry of its bucket, and its limits.
+/// The number of words before an entry's key. The first is the offset of the previous entry in the bucket, and the
+/// second packs `optional_below` with the number of `(class, used)` pairs.
 const HEADER_WORDS: usize = 2;
 
 /// A hash table from a configuration's key to the circumstances in which it failed. A configuration fails
@@ -19,14 +20,14 @@ impl Memo {
         Self { key_words, buckets: vec![0; 64], words: vec![0], len: 0 }
     }
 
-    /// Forgets everything if the table exceeds `max_words`. This costs time, but not correctness.
+    /// Clears the table if it exceeds `max_words`. This costs time, but not correctness.
     pub(super) fn limit(&mut self, max_words: usize) {
         if self.words.len() > max_words {
             *self = Self::new(self.key_words);
         }
     }
 
-    /// Records a failure that depended on having used these numbers of operations of these classes.
+    /// Records a failed configuration. `used` holds the `(class, count)` pairs on which the failure depended.
     pub(super) fn insert(&mut self, key: &[u64], optional_below: u32, used: &[(u32, u32)]) {
         let offset = self.words.len();
         self.words.extend([0, pack(optional_below, used.len() as u32)]);

@@ -7,10 +7,11 @@ use crate::{Call, History, Outcome, Value};
 /// The completion order of an operation whose outcome is unknown.
 pub(super) const NEVER: u32 = u32::MAX;
 
-/// The number of a value.
+/// The index of an interned value or, in a key with appends, of a trie node.
 pub(super) type State = u32;
 
-/// All values of a key with appends that no operation observes, even after further appends.
+/// In a key with appends, the state that stands for every string that no operation observes, even after further
+/// appends.
 const UNOBSERVABLE: State = 0;
 /// The empty string, in a key with appends.
 const EMPTY: State = 1;
@@ -32,10 +33,10 @@ pub(super) struct Op {
     pub kind: Kind,
     /// The state that a read or cas observes.
     pub from: State,
-    /// The state afterwards. For an append, the number of its suffix.
+    /// The state afterwards. For an append, the index of its suffix in `Register::values`.
     pub to: State,
     pub invoked: u32,
-    /// The order of the completion, or [`NEVER`].
+    /// The completion's position in real-time order, or [`NEVER`].
     pub completed: u32,
     /// The index in the history.
     pub index: usize,
@@ -76,7 +77,7 @@ pub(super) struct TrieNode {
 pub(super) struct Register<'a> {
     pub history: &'a History,
     pub key: &'a Value,
-    /// In order of invocation.
+    /// The operations, in order of invocation.
     pub ops: Vec<Op>,
     pub initial: State,
     /// The value of each state or, if there are appends, each suffix.

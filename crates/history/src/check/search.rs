@@ -1,7 +1,7 @@
 //! A resumable depth-first search for a linearization of one key.
 //!
-//! The basis is just-in-time linearization with memoisation (Lowe 2017, after Wing and Gong 1993): the search
-//! stands at the completion of the earliest operation not yet ordered, the *due* operation, and orders other
+//! The basis is just-in-time linearization with memoisation (Lowe 2017, after Wing and Gong 1993): the search is
+//! positioned at the completion of the earliest operation not yet ordered, the *due* operation, and orders other
 //! pending ones only before it. These rules remove choices without losing a linearization:
 //!
 //! - A pending read is ordered as soon as the state matches.
@@ -41,9 +41,9 @@ enum Move {
     Indeterminate(u32),
 }
 
-/// Equal indeterminate operations.
+/// A class of equal indeterminate operations, which are interchangeable.
 struct IndeterminateOpGroup {
-    /// The earliest of them.
+    /// The operation that was invoked first.
     op: Op,
     invocations: Vec<u32>,
 }
@@ -61,12 +61,15 @@ struct StateUsage {
     producers: u32,
 }
 
-/// Scratch data about one state. Each field is valid if it holds the number of the current expansion.
+/// Scratch data about one state. Each field is stamped with an expansion number and is valid only during that
+/// expansion, so it never needs clearing.
 #[derive(Clone, Copy, Default)]
 struct StateScratch {
-    /// A pending operation observes the state, possibly after some indeterminate cas operations.
+    /// The last expansion in which a pending operation observes the state, possibly after some indeterminate cas
+    /// operations.
     wanted: u64,
-    /// For a write and a cas that produce the state, also the pending one that completes first.
+    /// The stamp and index of the pending write, and of the pending cas, that produces the state and completes
+    /// first.
     earliest: [(u64, u32); 2],
 }
 
@@ -84,17 +87,17 @@ struct Frame {
     reached_by: Move,
     /// The index of this frame's first untried move in `Search::moves`.
     moves_start: usize,
-    /// The length of `Search::trail`.
+    /// The length of `Search::trail` when this frame was pushed.
     trail_len: usize,
-    /// The classes that the search ran out of, here or below.
+    /// The bit set of classes that were used up in this frame or a deeper one.
     exhausted: u64,
 }
 
-/// The state of a search.
+/// A resumable search for a linearization of one key's operations.
 pub(super) struct Search {
     /// The successful operations, in order of invocation.
     ops: Vec<Op>,
-    /// In order of completion, each operation's index and the number invoked by then.
+    /// For each completion in order, the operation's index and the number of operations invoked before it.
     completions: Vec<(u32, u32)>,
     /// Each operation's slot, which no concurrent operation shares, and the slot's previous occupant.
     slots: Vec<(u32, u32)>,
@@ -103,8 +106,9 @@ pub(super) struct Search {
     /// The number of operations that have entered `op_by_slot`.
     invoked: u32,
     op_by_slot: Vec<u32>,
-    /// The number of operations used of each class, and those classes in order of use.
+    /// The number of operations of each class that the current path uses.
     used: Vec<u32>,
+    /// The class of each indeterminate operation on the current path, in order, for undoing `used`.
     trail: Vec<u32>,
     frames: Vec<Frame>,
     /// Each frame's memo key: its position and state, then the bit set of slots that await ordering.
@@ -115,19 +119,19 @@ pub(super) struct Search {
     memo: Memo,
     marks: Vec<StateScratch>,
     expansions: u64,
-    /// The last expansion in which a pending mismatch wanted any other state.
+    /// The last expansion that had a pending mismatch, in which every state counts as wanted.
     all_wanted: u64,
     /// The operations that await ordering in the newest configuration.
     pending: Vec<u32>,
-    /// The number of expansions when the search last advanced or retreated.
+    /// The value of `expansions` when the search last reached a new position or backjumped.
     stalled_since: u64,
     /// The number of backjumps since the search last advanced.
     backjumps: u32,
-    /// Selects the order of moves.
+    /// The selector of the move-ordering heuristic, incremented by each backjump.
     strategy: u32,
     work: u64,
     status: Status,
-    /// The highest position reached: the history is linearizable up to so many completions.
+    /// The highest position reached. The prefix with this many completions is linearizable.
     pub reached: u32,
     /// The completion of an operation that observes a value that was never written or certainly overwritten.
     pub stale_completion: Option<u32>,
@@ -201,7 +205,7 @@ impl Search {
         search
     }
 
-    /// Searches for one turn and adds its cost to `work`.
+    /// Searches for about `TURN` units of work and adds the amount done to `work`.
     pub(super) fn run(&mut self, register: &Register<'_>, work: &mut u64, max_memo_words: usize) -> Status {
         self.memo.limit(max_memo_words);
         let limit = self.work + TURN;
@@ -341,8 +345,8 @@ impl Search {
         }
     }
 
-    /// Moves on to the next due operation, and pushes the configuration unless it is known to fail. Its set of
-    /// slots is the last in `keys`.
+    /// Moves on to the next due operation, and pushes the configuration unless it is known to fail. Its memo key
+    /// must be the last one in `keys`.
     fn enter(&mut self, register: &Register<'_>, mut frame: Frame) {
         loop {
             let Some(&(due, invoked)) = self.completions.get(frame.position as usize) else {
@@ -373,7 +377,8 @@ impl Search {
             (self.reached, self.backjumps, self.stalled_since) = (frame.position, 0, self.expansions);
         }
         self.list_pending();
-        // Raise the bound as far as it makes no difference, so that equivalent configurations match.
+        // Normalise `optional_below` to its highest equivalent value, so that equivalent configurations match in
+        // the memo table.
         let is_required =
             |index: &u32| *index >= frame.optional_below && self.ops[*index as usize].is_blind();
         frame.optional_below = self.pending.iter().copied().filter(is_required).min().unwrap_or(self.invoked);
@@ -395,7 +400,7 @@ impl Search {
     /// Records that every move from the top frame has failed, and pops it.
     fn backtrack(&mut self, frame: &Frame) {
         let key_start = self.keys.len() - self.key_words;
-        // The moves from an unobserved state depend on the path to it.
+        // The moves from an unobserved state depend on the path to it, so its failure cannot be memoised.
         if !frame.is_unobserved {
             let mut used = Vec::new();
             if frame.exhausted != 0 {
@@ -416,11 +421,11 @@ impl Search {
     }
 
     /// Abandons the last part of the path if the search has not advanced for a while. The distance follows the
-    /// ruler sequence (as in Luby et al. 1993), and the patience grows, so that the search remains complete.
+    /// ruler sequence (as in Luby et al. 1993), and the stall limit grows, so that the search remains complete.
     fn backjump_if_stalled(&mut self, register: &Register<'_>) {
         let distance = (self.op_by_slot.len() as u64) << (self.backjumps + 1).trailing_zeros();
-        let patience = (64 + 4 * distance) * u64::from(1 + self.backjumps / 8);
-        if self.expansions - self.stalled_since < patience {
+        let stall_limit = (64 + 4 * distance) * u64::from(1 + self.backjumps / 8);
+        if self.expansions - self.stalled_since < stall_limit {
             return;
         }
         (self.backjumps, self.stalled_since) = (self.backjumps + 1, self.expansions);
@@ -520,7 +525,8 @@ impl Search {
             let is_move = match op.kind {
                 Kind::Write if op.completed == due.completed => !frame.is_unobserved,
                 Kind::Append if op.completed == due.completed => true,
-                // Any other write will bring this one along.
+                // `take_finished_writes` orders this write together with any other, so it needs no move of its
+                // own.
                 Kind::Write
                     if !register.has_appends()
                         && self.has_only_pending_reads(op.to, due.completed)
@@ -539,7 +545,8 @@ impl Search {
         }
     }
 
-    /// Returns the classes that would have given a move if they were not used up.
+    /// Adds a move for each useful class of indeterminate operations. Returns the bit set of those that are used
+    /// up.
     fn add_indeterminate_moves(&mut self, register: &Register<'_>, frame: &Frame, due: &Op) -> u64 {
         let mut exhausted = 0;
         for number in 0..self.classes.partition_point(|class| class.op.invoked < due.completed) {
@@ -630,7 +637,7 @@ fn usage(register: &Register<'_>, ops: &[Op]) -> Vec<StateUsage> {
             observed.last_observer_invoked = op.invoked;
         }
     }
-    // The first two nodes have no parent.
+    // Propagate observations from each string to its prefixes. The first two trie nodes have no parent.
     for (state, node) in register.trie.iter().enumerate().skip(2).rev() {
         let until = usage[state].observed_until;
         let parent = &mut usage[node.parent as usize];
@@ -657,8 +664,9 @@ fn classes(indeterminate: Vec<Op>, usage: &[StateUsage]) -> Vec<IndeterminateOpG
     classes
 }
 
-/// Returns the completion position of the first operation that observes a stale value: one whose every write was
-/// overwritten before the operation began. Runs in linear time. Returns `None` if the history contains appends.
+/// Returns the completion (its position in real-time order) of the first operation that observes a stale value:
+/// one whose every write was overwritten before the operation began. Runs in linear time. Returns `None` if the
+/// history contains appends.
 fn first_stale_completion(
     register: &Register<'_>,
     all: &[Op],

@@ -72,7 +72,7 @@ fn rewrite_form(source: &str) -> Result<(String, usize), ReadErrorKind> {
                     '[' => closers.push(']'),
                     '{' => closers.push('}'),
                     ')' | ']' | '}' => {
-                        // The damage is in this form, although the mismatch may come many lines later.
+                        // Report this form as unclosed, although the mismatched bracket may be many lines later.
                         if closers.pop().is_some_and(|closer| closer != first) {
                             return Err(ReadErrorKind::Unclosed);
                         }

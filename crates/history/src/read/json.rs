@@ -38,12 +38,14 @@ fn to_value(json: &Json) -> Value {
     }
 }
 
-/// Parses commands, each of which has one line for both its invocation and its completion.
+/// A parser of Faultscope's commands, each of which has one line for both its invocation and its completion.
 #[derive(Default)]
 pub(super) struct CommandParser {
     /// Whether the first object was a command.
     has_commands: Option<bool>,
-    /// The entries by time, then by the line of the invocation that they are or precede, then by their own.
+    /// The entries in real-time order, keyed by `(time, tie-breaker, line)`. The tie-breaker is an invocation's
+    /// own line. For a completion it is `u64::MAX`, or the line of the client's next command if that has the same
+    /// time.
     entries: BTreeMap<(u64, u64, u64), Entry>,
     /// The time and line of each client's last completion.
     last_completions: BTreeMap<String, (u64, u64)>,
@@ -105,7 +107,8 @@ impl CommandParser {
         Ok(())
     }
 
-    /// Returns the entries in real-time order. If all commands are unrelated, returns one to be rejected.
+    /// Returns the entries in real-time order. If no command accesses a register, returns the first one, so that
+    /// pairing reports it as unsupported.
     pub(super) fn take_entries(&mut self) -> Vec<Entry> {
         let unrelated = self.first_unrelated.take().filter(|_| self.entries.is_empty());
         std::mem::take(&mut self.entries).into_values().chain(unrelated).collect()

@@ -9,7 +9,7 @@ const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 const LEVELS: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
-/// The state of reading a text line by line.
+/// A line-by-line parser for both formats.
 pub(super) struct LogParser {
     /// Whether the text is a log, rather than bare operations.
     is_log: bool,
@@ -28,7 +28,7 @@ impl LogParser {
     pub(super) fn read_entry(&mut self, cursor: &mut Cursor<'_>) -> Result<Option<Entry>, ReadError> {
         let (text, line) = (cursor.rest.split_inclusive('\n').next().unwrap_or_default(), cursor.line);
         cursor.skip(text.len());
-        let damaged = |text| ReadErrorKind::NotAnOperation(excerpt(text)).at(line);
+        let malformed = |text| ReadErrorKind::NotAnOperation(excerpt(text)).at(line);
         if text.trim().is_empty() {
             return Ok(None);
         }
@@ -38,7 +38,7 @@ impl LogParser {
             // A last line without a line break may be an operation that was cut short.
             let is_record = self.is_log && has_level() && text.ends_with('\n');
             self.may_continue |= is_record;
-            return if self.may_continue { Ok(None) } else { Err(damaged(text)) };
+            return if self.may_continue { Ok(None) } else { Err(malformed(text)) };
         };
         let (process, rest) = split_word(message);
         if process == ":nemesis" {
@@ -47,8 +47,8 @@ impl LogParser {
         }
         let (kind, rest) = split_word(rest);
         let (function, rest) = split_word(rest);
-        let process = process.parse().map_err(|_| damaged(message))?;
-        let (value, error) = edn::read_value(rest).ok_or_else(|| damaged(message))?;
+        let process = process.parse().map_err(|_| malformed(message))?;
+        let (value, error) = edn::read_value(rest).ok_or_else(|| malformed(message))?;
         self.may_continue = !error.trim().is_empty();
         Entry::from_fields(line, &|name| match name {
             "process" => Some(Value::Integer(process)),
@@ -63,12 +63,12 @@ impl LogParser {
 /// Returns the text after the logger's name, if that logger prints operations.
 fn logged_message(line: &str) -> Option<&str> {
     let (_, message) = LOGGERS.iter().find_map(|logger| line.split_once(logger))?;
-    // In a stack trace, the name continues: `jepsen.util$real_pmap`.
+    // Require a separator, to skip stack frames such as `jepsen.util$real_pmap`.
     let message = message.strip_prefix([' ', '\t', ':'])?.trim_start();
     Some(message.strip_prefix("- ").unwrap_or(message))
 }
 
-/// Returns whether a text is meant to be an operation, even if it is damaged.
+/// Returns whether a text looks like an operation, even a malformed one.
 fn is_operation(text: &str) -> bool {
     let (process, rest) = split_word(text);
     process.parse::<i64>().is_ok() || process == ":nemesis" || TYPES.contains(&split_word(rest).0)

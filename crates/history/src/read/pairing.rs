@@ -16,7 +16,7 @@ pub(super) enum Function {
     Mismatch,
 }
 
-/// The function of a cas that is known to have found another value. No keyword has this name.
+/// The function name for a cas that reported a mismatch. It contains a space, so no keyword can collide with it.
 pub(super) const MISMATCH: &str = "cas mismatch";
 
 pub(super) fn function(name: &str) -> Option<Function> {
@@ -61,7 +61,7 @@ pub(super) fn pair(entries: Vec<Entry>) -> Result<History, ReadError> {
             (Some(outcome), Some((index, _))) => {
                 let operation = &mut pairing.history.operations[index];
                 (operation.outcome, operation.completed) = (outcome, Some(event));
-                // Other completions may have a value such as `:timed-out`.
+                // Ignore the value of an unsuccessful completion, which may be an error such as `:timed-out`.
                 if outcome == Outcome::Ok { pairing.succeed(index, entry, function) } else { Ok(()) }
             }
         };
@@ -70,8 +70,8 @@ pub(super) fn pair(entries: Vec<Entry>) -> Result<History, ReadError> {
     if pairing.history.operations.is_empty() { Err(ReadErrorKind::Empty.at(1)) } else { Ok(pairing.history) }
 }
 
-/// Returns whether values are `[key value]` tuples, as in Jepsen's independent keys and Maelstrom's `lin-kv`.
-/// The majority decides, so that a damaged line is the one reported.
+/// Returns whether values are `[key value]` tuples, as in Jepsen's independent keys and Maelstrom's `lin-kv`. The
+/// majority of invocations decides, so that an error points at the malformed line rather than at a valid one.
 fn has_tuples(entries: &[Entry]) -> bool {
     let vote = |entry: &Entry| match (function(&entry.function), as_pair(&entry.value)) {
         (Some(Function::Cas), Some((first, second)))

@@ -24,7 +24,7 @@ pub(crate) enum Timing {
     AtCompletion,
 }
 
-/// The shape of a history.
+/// The parameters of a generated history.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Shape {
     pub workload: Workload,
@@ -32,9 +32,9 @@ pub(crate) struct Shape {
     pub clients: usize,
     pub operations: usize,
     pub keys: i64,
-    /// The share of operations whose outcome is unknown.
+    /// The percentage of operations whose outcome is unknown.
     pub timeout_percent: u32,
-    /// Whether a cas that finds another value says so, rather than just failing.
+    /// Whether a cas that finds another value reports a mismatch, rather than just failing.
     pub reports_mismatches: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Reads each format, and rejects damaged input with its line.
+//! Reads each format, and rejects malformed input with its line number.
 
 use faultscope_history::{Call, DEFAULT_BUDGET, Outcome, ReadErrorKind, Value, Verdict, check, read};
 

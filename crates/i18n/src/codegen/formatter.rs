@@ -117,8 +117,8 @@ impl Placeholders<'_> {
         format!("({expression}).to_string()")
     }
 
-    /// Generates an optional section: the part before the bar if its first variable is `Some`, else the part
-    /// after it.
+    /// Generates an optional section: the part before the `|` if its first variable is `Some`, else the part after
+    /// it.
     fn optional_expr(&mut self, inside: &str) -> String {
         let (some, none) = inside.split_once('|').unwrap_or((inside, ""));
         let mut placeholders = Self { bindings: self.bindings.clone(), ..Self::default() };

@@ -26,7 +26,7 @@ const FIRST_ATTEMPT: Tint = Tint::owner(0);
 const RETRY: Tint = Tint::owner(1);
 /// The width from which requests flow from left to right rather than downwards, in pixels.
 const MIN_FLOW_WIDTH: f64 = 490.0;
-/// The largest number of servers that are drawn with their queues, side by side and stacked.
+/// The largest number of servers that are drawn with their queues, as `(in a row, in a column)`.
 const MAX_DETAILED_SERVERS: (usize, usize) = (4, 8);
 /// The largest number of dots drawn for a queue or a worker pool. The caption gives the exact count.
 const MAX_DOTS: usize = 40;
@@ -228,7 +228,7 @@ fn draw_breaker(breaker: Breaker, widgets: &mut WidgetPainter<'_>, mut rect: Rec
     widgets.pen().line(rect.at(threshold, 0.1), rect.at(threshold, 0.9), Style::stroke(ColorToken::Ink, 1.0));
 }
 
-/// Draws the balancer's belief about the servers in `rows`: their outstanding requests and their health.
+/// Draws the balancer's view of the servers in `rows`: their outstanding requests and their health.
 fn draw_table(
     balancer: &Balancer,
     rows: Range<usize>,
@@ -353,7 +353,7 @@ fn draw_server(
         (style.status_tint != Tint::Neutral).then(|| (style.status.clone(), style.status_tint.text()));
     let percent = history.share_percent(node.id).map(|percent| percent.to_string());
     let share = percent.as_ref().map_or_else(String::new, |percent| format!("{percent}%"));
-    // The balancer's table refers to servers by id, so the role gives way to the share.
+    // The balancer's table refers to servers by id, so omit the role to make room for the request share.
     if is_low || rect.width < 130.0 {
         style.name.clear();
     }
@@ -461,7 +461,7 @@ fn draw_caption(
     rect.inset(0.0, 1.0)
 }
 
-/// Returns square slots for up to `capacity` requests, column by column from the right, where the front is.
+/// Returns square slots for up to `capacity` requests, column by column. The front of the queue is on the right.
 fn slots(rect: Rect, capacity: u32, max_size: f64) -> impl Iterator<Item = Rect> {
     let count = (capacity as usize).min(MAX_DOTS);
     let size_for = |rows: usize| {

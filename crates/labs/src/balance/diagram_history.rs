@@ -12,7 +12,7 @@ const INTERVAL_US: u64 = 100_000;
 const AVERAGED_INTERVALS: u64 = 5;
 /// The longest time that the charts show, in microseconds.
 pub(super) const MAX_SPAN_US: u64 = 13_000_000;
-/// The number of outstanding requests that are timed. Beyond that, requests are sampled.
+/// The maximum number of latency samples started per client timeout period.
 const MAX_TIMED: u64 = 64;
 /// The time over which a server's share of requests is measured, in intervals.
 const SHARE_INTERVALS: u32 = 10;
@@ -28,7 +28,7 @@ struct IntervalCounts {
     requests: u32,
     successes: u32,
     retries: u32,
-    /// The number of timed requests that completed, successfully or not.
+    /// The number of latency samples that completed, including those of failed requests.
     timed: u32,
     latency_sum_us: u64,
 }
@@ -42,14 +42,14 @@ pub(super) struct TrafficSeries {
     pub(super) latency_ms: Vec<(u64, u64)>,
 }
 
-/// Recent traffic, each list oldest first.
+/// The recent traffic. Each list is ordered oldest first.
 #[derive(Clone, Default)]
 pub(super) struct BalanceHistory {
     /// The intervals with any activity.
     intervals: Vec<IntervalCounts>,
-    /// The outstanding requests being timed, as `(client, number, time sent in microseconds)`.
+    /// The outstanding requests sampled for latency, as `(client, number, time sent in microseconds)`.
     timed: Vec<(NodeId, u64, u64)>,
-    /// The earliest time at which another request may be timed, in microseconds.
+    /// The earliest time at which the next latency sample may start, in microseconds.
     next_timed_us: u64,
     /// The servers that received the latest requests, each with the low bits of its interval index.
     picks: Vec<(u32, NodeId)>,
@@ -67,7 +67,7 @@ fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
 }
 
 impl BalanceHistory {
-    /// Returns the percentage of recent requests that went to `server`, once there are enough to tell.
+    /// Returns the percentage of recent requests that went to `server`, or `None` if there are too few samples.
     pub(super) fn share_percent(&self, server: NodeId) -> Option<usize> {
         let (count, total) =
             (self.picks.iter().filter(|(_, pick)| *pick == server).count(), self.picks.len());

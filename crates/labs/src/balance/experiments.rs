@@ -30,11 +30,11 @@ pub(super) use outage::OUTAGE;
 pub(super) use products::PRODUCTS;
 use products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/balance/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// The algorithms compared, each with the number of servers it samples per pick.
 const ALGORITHMS: [(&str, Algorithm, u32); 2] =
@@ -54,7 +54,7 @@ fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| TrialSeries {
         name: format!("n = {servers}, {name}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_max_load(servers, choices), words::FLUID_LIMIT),
+        statistics: mean_with_reference(expected_max_load(servers, choices), strings::FLUID_LIMIT),
         trial: Box::new(move |seed| max_load(seed, servers, algorithm)),
     };
     Ok(sizes.flat_map(|servers| ALGORITHMS.map(|choice| series(servers, choice))).collect())
@@ -128,7 +128,7 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |(name, _, choices): (&'static str, Algorithm, u32)| TrialSeries {
         name: format!("λ = {utilization}, {name}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_sojourn(choices), words::SUPERMARKET),
+        statistics: mean_with_reference(expected_sojourn(choices), strings::SUPERMARKET),
         // Each server processes ten requests per second.
         trial: Box::new(move |seed| sojourn(seed, name, load * servers / 10, servers)),
     };
@@ -204,9 +204,9 @@ fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     let rate = settings.number(setting::RATE);
     // The products were measured at 200 requests per second.
     let (haproxy, nginx) = if rate == 200 {
-        (words::HAPROXY, words::NGINX)
+        (strings::HAPROXY, strings::NGINX)
     } else {
-        (words::HAPROXY_SCALED, words::NGINX_SCALED)
+        (strings::HAPROXY_SCALED, strings::NGINX_SCALED)
     };
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
@@ -217,9 +217,9 @@ fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
         trial: Box::new(move |seed| count_failed_requests(seed, product, set_load(command, count))),
     };
     let median = |reference| ReportedStatistic { statistic: Statistic::MEDIAN, reference: Some(reference) };
-    let mut lossy = mean_with_reference(rate as f64 / 3.0 * MEAN_DETECTION_S, words::FORMULA);
+    let mut lossy = mean_with_reference(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA);
     lossy.push(median(measured(337.0, haproxy)));
-    let closed_loop = ReferenceValue { value: 2.0, source: words::HAPROXY };
+    let closed_loop = ReferenceValue { value: 2.0, source: strings::HAPROXY };
     Ok(vec![
         series("HAProxy", lossy, HAPROXY, "rate", rate),
         series("HAProxy, 1 user", vec![median(closed_loop)], HAPROXY, "users", 1),

@@ -6,7 +6,7 @@ use faultscope_protocol::balance::{
     self, BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status,
 };
 use faultscope_sim::{
-    Action, ActiveFault, Observation, Property, PropertyKind, Status as Is, StepKind, TypedMonitor,
+    Action, ActiveFault, Observation, Property, PropertyKind, Status as NodeStatus, StepKind, TypedMonitor,
 };
 
 use super::strings::setting;
@@ -124,7 +124,7 @@ impl QuietPeriod {
             (DisturbingFaults::AllButRegistry, Some(node)) => node.role() != REGISTRY || !is_crash,
             _ => true,
         };
-        // A server that is told to hang or fail is as faulty as one that crashes.
+        // A command that makes a server hang or fail counts as a fault, just like a crash.
         let is_fault =
             matches!(step.command(), Some(balance::Command::Hang | balance::Command::Answer { .. }))
                 || step.action.as_ref().is_some_and(|action| !is_benign(action));
@@ -176,23 +176,24 @@ fn answered_once(open: &mut OutstandingRequests, world: World<'_>, step: Step<'_
     }
     let violation =
         |number: u64| Observation::Violated(vec![("client", id.to_string()), ("number", number.to_string())]);
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for ended in step.notes() {
         let Note::Ended { number, .. } = *ended else { continue };
         let Some(index) = open.iter().position(|entry| *entry == (id, number)) else {
             return violation(number);
         };
         open.swap_remove(index);
-        signal = Observation::Held;
+        observation = Observation::Held;
     }
     open.extend(step.sent().filter_map(|sent| match sent.body {
         &Message::Request { number, .. } => Some((id, number)),
         _ => None,
     }));
     let client = world.node(id).and_then(Node::machine);
-    let Some(Balance::Client(client)) = client else { return signal };
+    let Some(Balance::Client(client)) = client else { return observation };
     let mut own = open.iter().filter(|(client, _)| *client == id);
-    own.find(|(_, number)| !client.open.contains_key(number)).map_or(signal, |&(_, number)| violation(number))
+    own.find(|(_, number)| !client.open.contains_key(number))
+        .map_or(observation, |&(_, number)| violation(number))
 }
 
 /// Sojourn time accounting for each balancer.
@@ -235,11 +236,11 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: World<'_>, step: Step<'_
         &Note::TimedOut { number, .. } => Some(number),
         _ => None,
     });
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for number in answered.into_iter().chain(timed_out) {
         if let Some(index) = totals.open.iter().position(|(entry, _)| *entry == number) {
             totals.completed_us += step.at_us - totals.open.swap_remove(index).1;
-            signal = Observation::Held;
+            observation = Observation::Held;
         }
     }
     totals.open.extend(step.sent().filter_map(|sent| match sent.body {
@@ -250,7 +251,7 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: World<'_>, step: Step<'_
     let total_sojourn_us =
         totals.completed_us + totals.open.iter().map(|(_, since_us)| step.at_us - since_us).sum::<u64>();
     if totals.area_us == total_sojourn_us {
-        return signal;
+        return observation;
     }
     let ms = |us: u64| (us / 1_000).to_string();
     Observation::Violated(vec![("counted", ms(totals.area_us)), ("stayed", ms(total_sojourn_us))])
@@ -263,7 +264,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
     let Some(server) = servers.next().and_then(|id| world.node(id)) else {
         return Observation::NotApplicable;
     };
-    if server.status == Is::Up {
+    if server.status == NodeStatus::Up {
         return Observation::Held;
     }
     let dead_us = world.now_us() - server.since_us;
@@ -272,7 +273,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
         ActiveFault::Down(id) | ActiveFault::Processor(id) | ActiveFault::Clock(id) => is_server(id),
         _ => quiet.scope == DisturbingFaults::Balancers,
     };
-    if server.status != Is::Down
+    if server.status != NodeStatus::Down
         || dead_us <= quiet.required_us
         || !quiet.has_elapsed(world)
         || !world.active_faults().iter().all(is_tolerated)
@@ -317,13 +318,13 @@ fn responds_when_healthy(
         &Message::Request { number, is_slow: true } => Some((id, number)),
         _ => None,
     }));
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for note in step.notes() {
         let Note::Ended { number, status } = *note else { continue };
         if let Some(index) = slow.iter().position(|entry| *entry == (id, number)) {
             slow.swap_remove(index);
         } else if matches!(status, Status::Ok | Status::Error) {
-            signal = Observation::Held;
+            observation = Observation::Held;
         } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
             return Observation::Violated(vec![
                 ("client", id.to_string()),
@@ -331,7 +332,7 @@ fn responds_when_healthy(
             ]);
         }
     }
-    signal
+    observation
 }
 
 fn has_bad_server(world: World<'_>) -> bool {
@@ -344,7 +345,7 @@ fn has_bad_server(world: World<'_>) -> bool {
 /// Detects when the balancer has no available server although all are up.
 fn all_servers_excluded((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
     let Some((id, balancer)) = state::active_balancer(world) else { return Observation::NotApplicable };
-    let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Is::Up);
+    let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == NodeStatus::Up);
     if state::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
         return Observation::NotApplicable;
     }

@@ -88,7 +88,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
 ];
 const TIMEOUT_CONSTRAINT_COUNT: usize = 5;
 
-/// An exponential service time exceeds this multiple of its mean once in three million requests.
+/// The multiple of its mean that an exponential service time exceeds once in three million requests.
 const EXPONENTIAL_TAIL: u64 = 15;
 
 const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
@@ -102,7 +102,7 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         description: strings::FEW_USERS,
         holds: |settings, uses| {
             let requests = total(uses).saturating_add(settings.number(setting::CLIENTS));
-            // A request rate may take half of a server, which doubles the queue that these requests form there.
+            // Open-loop load (`rate`) may use half of a server's capacity, which doubles these requests' queue.
             let requests = requests.max(first_server_share(settings, requests.saturating_mul(2)));
             requests <= settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
                 && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
@@ -116,7 +116,7 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
             let attempts =
                 (settings.number(setting::RETRIES) + 1).div_ceil(settings.number(setting::SERVERS));
             let slow = uses.iter().filter(|kind| **kind == "slow").count() as u64;
-            // A request rate may take the other half.
+            // Open-loop load (`rate`) may occupy the other half of the workers.
             2 * slow * attempts * max_copies(settings) < settings.number(setting::WORKERS)
         },
     },
@@ -133,9 +133,9 @@ const CLAIMS: &[&str] =
     &["down-gets-none", "answered-once", "littles-law", "dead-left-out", "up-stays-up", "healthy-answers"];
 
 const DEAD_SERVER_RUN: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
-/// One slow request times out on all three servers and ejects them all.
+/// Counterexample: one slow request times out on all three servers and ejects them all.
 const SLOW_REQUEST_RUN: &str = "balance:passive-checks-alone;r1;s1;@5000000do.c1.get.slow";
-/// One server is down for two seconds, and requests still fail ten seconds later.
+/// Counterexample: one server is down for two seconds, and requests still fail ten seconds later.
 const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1.rate.42;@3000000crash.n2;@5000000restart.n2;\
     @15176500do.c1.get.usual";
 
@@ -341,7 +341,8 @@ impl LabModel for BalanceModel {
             .then_some(setting::CHECKS.key)
     }
 
-    /// Offers a server that hangs or fails, and the highest request rate within the assumptions.
+    /// Returns the lab's own faults: a server that hangs or fails, and the highest request rate within the
+    /// assumptions.
     fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {
         match node.machine() {
             Some(Balance::Server(_)) => ["answer.never", "answer.errors"]
@@ -438,7 +439,7 @@ fn is_moderate_rate(settings: &Settings, rate: u64) -> bool {
             && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
 }
 
-/// Returns how often one attempt can reach a server. The network may duplicate it on both hops.
+/// Returns the most copies of one attempt that can reach a server. The network may duplicate it on both hops.
 fn max_copies(settings: &Settings) -> u64 {
     if settings.number(engine::DUPLICATE_PPM) > 0 { 4 } else { 1 }
 }

@@ -17,7 +17,7 @@ pub struct Workload {
     pub spec: &'static str,
 }
 
-/// All workloads that are based on a lab.
+/// The workloads of the labs with built-in protocols.
 pub static WORKLOADS: &[Workload] = &[
     Workload {
         name: "raft",
@@ -33,7 +33,7 @@ pub static WORKLOADS: &[Workload] = &[
     },
 ];
 
-/// The workload of the JavaScript interpreter. It is too slow for the benchmarks that take a million steps.
+/// The workload that exercises the JavaScript interpreter. It is too slow for benchmarks of a million steps.
 pub static PROGRAM_WORKLOAD: Workload = Workload {
     name: "playground",
     description: "the reference broadcast program on five servers, ten requests each simulated second",

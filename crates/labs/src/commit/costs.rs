@@ -193,7 +193,7 @@ struct MeasuredCosts {
 /// Fixed message latency, far below the timeouts so that none expires.
 const LATENCY_US: u64 = 1_000;
 const TIMEOUT_US: u64 = 3_600_000_000;
-/// Long enough for any run to finish.
+/// The virtual time limit, long enough for any run to finish.
 const UNTIL_US: u64 = 1_000_000;
 const STEPS_MAX: u64 = 1_000_000;
 
@@ -205,15 +205,15 @@ impl MeasuredCosts {
         let mut run = Run::new(Arc::new(run_config(variant, accounting, n, f)), vec![schedule_transfer(n)]);
         let mut paths = CriticalPaths { accounting, participants: n, ..CriticalPaths::default() };
         let mut count = Self::default();
-        run.play_with_observer(UNTIL_US, STEPS_MAX, |moment, step| {
+        run.play_with_observer(UNTIL_US, STEPS_MAX, |state, step| {
             paths.observe(step.into());
-            count.record_step(moment, step.into(), &paths);
+            count.record_step(state, step.into(), &paths);
         });
         let name = if variant == Variant::PaxosCommit { "Paxos Commit" } else { "the coordinator" };
         if count.has_committed { Ok(count) } else { Err(CostError::NotCommitted(name)) }
     }
 
-    fn record_step(&mut self, moment: &SimState, step: Step<'_>, paths: &CriticalPaths) {
+    fn record_step(&mut self, state: &SimState, step: Step<'_>, paths: &CriticalPaths) {
         for sent in step.sent().filter(|sent| paths.crosses_hosts(sent.from, sent.to)) {
             match sent.body {
                 // Garbage collection does not count towards the transaction.
@@ -231,7 +231,7 @@ impl MeasuredCosts {
             let is_coordinator = node == NodeId::server(1);
             if is_coordinator {
                 self.has_committed = true;
-                let disks = World::from(&moment.world).servers().filter_map(Node::durable);
+                let disks = World::from(&state.world).servers().filter_map(Node::durable);
                 self.writes = disks.map(|disk| u64::from(disk.forced_writes(TRANSACTION))).sum();
                 self.write_delays = paths.writes_at(node);
             } else {

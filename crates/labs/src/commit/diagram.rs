@@ -223,7 +223,7 @@ fn describe(diagram: &Diagram<'_>, parts: &[TransferPart]) -> String {
     text.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount), ("to", &to)])
 }
 
-/// Returns the figure, caption and colour that report a violation or blocked banks.
+/// Returns the headline, caption and colour that report a violation or blocked banks.
 fn headline(
     world: World<'_>,
     history: &TransferHistory,
@@ -309,7 +309,8 @@ fn draw_total(
     widgets.text(row, text, font, ink);
 }
 
-/// Labels a message and adds the amount or vote that it carries. Other clients' transfers are background.
+/// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
+/// not follow are drawn as background traffic.
 pub(super) fn message_style(world: World<'_>, message: &Message, lang: Lang) -> MessageStyle {
     let style = MessageStyle::labeled(strings::message(message, false));
     let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);

@@ -94,7 +94,7 @@ impl Transfer {
     }
 }
 
-/// The history behind the diagram.
+/// The recent transfers and their outcomes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TransferHistory {
     /// The latest transfers, oldest first.
@@ -121,8 +121,8 @@ impl TransferHistory {
         self.transfers.iter().find(is_blocked)
     }
 
-    /// Returns the transfer to show: a violation, one that a failed coordinator has left blocked, or the
-    /// followed client's latest.
+    /// Returns the transfer to show: one that violated atomicity, one that a failed coordinator has left
+    /// blocked, or the followed client's latest.
     pub(super) fn focus(&self, world: World<'_>) -> Option<&Transfer> {
         let has_coordinator = world.servers().next().is_some_and(|node| node.status == Status::Up);
         let blocked = || self.oldest_blocked(world).filter(|_| !has_coordinator);
@@ -200,7 +200,8 @@ impl TransferHistory {
                 self.update(transaction, |transfer| _ = transfer.blocked_us.get_or_insert(at_us));
             }
             Note::Decided { transaction, decision, .. } => self.decide(world, node.id, transaction, decision),
-            // An inquiry from a bank that has already decided is stale, and its answer is no decision.
+            // An inquiry from a bank that has already decided is stale, so the response does not count as a
+            // decision.
             Note::PresumedAbort { transaction, asker }
                 if self.transfer(transaction).is_some_and(|known| !known.decisions.contains_key(&asker)) =>
             {

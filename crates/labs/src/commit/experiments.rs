@@ -8,11 +8,11 @@ use faultscope_framework::lab::schema::Settings;
 
 use super::costs::{CostLine, FAULTS_MAX, PARTICIPANTS_MAX, costs};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/commit/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// Reproduces the cost tables of Gray and Lamport and of textbooks.
 pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
@@ -28,7 +28,7 @@ pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
 
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (participants, faults) = (settings.number(setting::PARTICIPANTS), settings.number(setting::FAULTS));
-    let out_of_range = words::DO_NOT_FIT;
+    let out_of_range = strings::DO_NOT_FIT;
     let table = costs(participants, faults).map_err(|_| out_of_range)?;
     let series = |(index, cost): (usize, CostLine)| TrialSeries {
         name: format!("{}, {}: {}", cost.protocol, cost.accounting, cost.measure),

@@ -2,8 +2,8 @@
 //! coordinator.
 //!
 //! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
-//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and `transaction_tracker`
-//! tracks votes and decisions for the monitors.
+//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and
+//! `transaction_tracker` tracks votes and decisions for the monitors.
 
 pub mod costs;
 mod diagram;

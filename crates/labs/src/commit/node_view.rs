@@ -1,8 +1,8 @@
 //! Derives a node's externally visible transaction state from its memory and disk.
 //!
-//! Memory runs ahead of the disk: state changes on input, but votes and decisions are sent only once their
-//! records are durable. A state becomes *visible* when its record is durable or no forced write delays its
-//! announcement; until then the previous state is shown. A crashed node is described by its disk alone.
+//! In-memory state can be newer than durable state: it changes on input, but votes and decisions are sent only
+//! once their records are durable. A state becomes *visible* when its record is durable or no forced write delays
+//! its announcement; until then the previous state is shown. A crashed node is described by its disk alone.
 
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::node_view::{blocked_totals, decision_name};
 use super::strings::setting;
-use super::transaction_tracker::{LEDGER_BYTES, TransactionEvent, TransactionHistory, TransactionTracker};
+use super::transaction_tracker::{TRACKER_BYTES, TransactionEvent, TransactionHistory, TransactionTracker};
 use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
@@ -24,7 +24,7 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     let termination =
         TerminationMonitor { timeout_us: decision_timeout_us(settings), ..TerminationMonitor::default() };
-    let mut with_ledger = vec![
+    let mut with_tracker = vec![
         Property::new(
             "ac1",
             PropertyKind::Always,
@@ -55,7 +55,7 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     if is_nonblocking {
         let state =
             NonBlockingMonitor { bound_us: termination_bound_us(settings), ..NonBlockingMonitor::default() };
-        with_ledger.insert(
+        with_tracker.insert(
             5,
             Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
         );
@@ -68,9 +68,9 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
             TypedMonitor::serializable(LockHolders::new(), long_locks),
         ),
     ];
-    with_ledger
+    with_tracker
         .into_iter()
-        .map(|property| property.with_snapshot_bytes(LEDGER_BYTES))
+        .map(|property| property.with_snapshot_bytes(TRACKER_BYTES))
         .chain(examples)
         .collect()
 }
@@ -161,7 +161,7 @@ fn check_events(
     worst
 }
 
-/// Returns the more severe signal, or the first if both are violations.
+/// Returns the more severe observation, or the first if both are violations.
 fn most_severe(first: Observation, second: Observation) -> Observation {
     match (&first, &second) {
         (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => first,

@@ -151,8 +151,8 @@ fn trace_states_suffice_to_check_agreement() {
         session.play_ahead(6_000_000, u64::MAX);
         let mut decisions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let variant = session.variant();
-        session.run().replay(1, session.len(), |moment, step| {
-            let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
+        session.run().replay(1, session.len(), |sim_state, step| {
+            let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
             let state = variant.state(node);
             let Some(Value::Object(transactions)) = state.get("transactions") else { return };
             for (transaction, state) in transactions {
@@ -191,8 +191,8 @@ struct DiskOracle {
 impl DiskOracle {
     fn from_run(spec: &str, until_us: u64) -> Self {
         let mut oracle = Self::default();
-        let run = observe(spec, until_us, |moment, step| {
-            let Some(node) = step.node.and_then(|id| moment.world.node(id)) else { return };
+        let run = observe(spec, until_us, |sim_state, step| {
+            let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
             oracle.scan_disk(node);
             for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
                 if let Note::Decided { transaction, decision, .. } = note {

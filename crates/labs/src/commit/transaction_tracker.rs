@@ -23,7 +23,7 @@ const PRUNE_THRESHOLD: usize = 96;
 /// Number of recent transactions that are never pruned.
 const MIN_RETAINED: u64 = 48;
 /// The typical heap size of a [`TransactionTracker`] in bytes: 72 transactions of about 340 bytes.
-pub(super) const LEDGER_BYTES: u32 = 24 << 10;
+pub(super) const TRACKER_BYTES: u32 = 24 << 10;
 
 /// A transaction event derived from a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -67,14 +67,15 @@ const LONG_PAXOS_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
         settings.number(setting::VOTE_TIMEOUT_US) > voting_time_us(settings) + settings.round_trip_us() / 2
     },
 };
-/// A participant that asks too early makes others abort, except in plain 2PC, where it asks only the coordinator.
+/// A premature inquiry makes other participants abort, except in plain 2PC, where inquiries go only to the
+/// coordinator.
 const LONG_DECISION_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_DECISION_TIMEOUT,
     holds: |settings| settings.number(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
 };
 
-/// Returns the time to allow for collecting votes, in microseconds. A disk does one forced write at a time, so a vote
-/// can wait behind a vote and a decision for each client.
+/// Returns the time to allow for collecting votes, in microseconds. A disk does one forced write at a time,
+/// so a vote can wait behind a vote and a decision for each client.
 fn voting_time_us(settings: &Settings) -> u64 {
     let writes_us = settings.number(setting::CLIENTS) * settings.range(engine::DISK_US).1;
     2 * (settings.range(engine::LATENCY_US).1 + writes_us) + settings.number(setting::PREPARE_WORK_US)

@@ -9,7 +9,8 @@ use super::diagram_history::OBSERVER;
 use super::strings::{self, command_name};
 use super::{World, state};
 
-/// Returns buttons that each disturb the last healthy member other than the observer, and one that heals.
+/// Returns buttons that each inject a fault into the last healthy member other than the observer, and one that
+/// heals.
 pub(super) fn controls(world: World<'_>) -> Vec<Control> {
     let is_undisturbed = |id: &NodeId| {
         *id != OBSERVER

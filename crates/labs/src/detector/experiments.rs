@@ -18,14 +18,14 @@ mod products;
 
 pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/detector/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
-/// The time by which every member has heard from every other.
+/// The time by which every member has received a message from every other.
 const WARM_UP_US: u64 = 10 * SECOND_US;
 
 fn new_series(
@@ -116,7 +116,7 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
     // Each of the two members expects 300 heartbeats per minute.
     let loss_rate = loss as f64 / 100.0;
     let mistakes = 600.0 * (1.0 - loss_rate) * loss_rate.powi(missing as i32);
-    let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
+    let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
     let lossy_overrides = move || overrides(loss * 10_000);
     let mut series = vec![
         new_series(name("crash"), SampleUnit::Time, mean(mean_us), detection),
@@ -178,7 +178,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             (engine::LATENCY_US.key, "1000-1000".to_owned()),
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
-        let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, words::NORMAL);
+        let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, strings::NORMAL);
         new_series(format!("φ = {phi}"), SampleUnit::Time, statistic, move |seed| {
             // Crash n2 just after a heartbeat, since the silence is measured from there.
             let mut run = trial_run(&PHI, &with_base_settings(&overrides), seed, Vec::new());
@@ -206,7 +206,7 @@ fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = sizes.flat_map(|members| {
         let others = members as f64 - 1.0;
         let periods = 1.0 / (1.0 - (1.0 - 1.0 / others).powf(others));
-        let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, words::FORMULA);
+        let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
         let name = |label: &str| format!("n = {members}, {label}");
         [
             new_series(name("periods"), SampleUnit::Count, mean(periods), move |seed| {

@@ -1,4 +1,4 @@
-//! The one-line summary of a member, and the words for its actual state.
+//! The one-line summary of a member, and its host's fault status.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
@@ -24,7 +24,7 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     NodeAppearance { role, remark, severity, ..NodeAppearance::default() }
 }
 
-/// Describes what is actually wrong with a member's host, if anything.
+/// Returns the label and severity of the fault on a member's host, if there is one.
 pub(super) fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
     match node.machine() {
         None if node.status == Status::Down => Some((strings::CRASHED, Severity::Danger)),

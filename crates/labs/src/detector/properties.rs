@@ -62,8 +62,8 @@ fn detection_deadline_us(settings: &Settings) -> u64 {
 
 /// Returns the time within which all healthy members trust each other again.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    // Ping needs ten good results. In SWIM, local health recovers over 8 + 7 + … + 1 rounds, and then every
-    // pair must probe.
+    // Ping needs ten successful probes. In SWIM, local health recovers over 8 + 7 + … + 1 rounds, and then
+    // every pair must probe.
     let rounds = if settings.choice(setting::METHOD) == setting::Method::Swim {
         39 + 2 * settings.number(setting::MEMBERS)
     } else {
@@ -220,7 +220,7 @@ fn accuracy(tracker: &mut AccuracyState, world: World<'_>, step: Step<'_>) -> Ob
             tracker.since_us
         };
     }
-    // If every member hangs, nobody is suspected and no later step could show it.
+    // If every member hangs, nobody is suspected and no later step would evaluate the property.
     let all_hang = || world.servers().all(|node| node.machine().is_some_and(|member| member.hangs));
     if tracker.has_false_suspicion || step.at_us < tracker.since_us + tracker.needed_us && !all_hang() {
         return Observation::Pending;
@@ -288,7 +288,7 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
     {
         pings.missed &= !1;
     }
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for sent in step.sent() {
         let &(Message::Ping { number, .. } | Message::Syn { number }) = sent.body else {
             continue;
@@ -300,10 +300,10 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
             let count = ("count", missing.to_string());
             return Observation::Violated([pair_evidence(id, sent.to), vec![count]].concat());
         }
-        signal = Observation::Held;
+        observation = Observation::Held;
         *pings = RecentPings { latest_number: number, missed: (pings.missed << 1 | 1) & 0x3ff };
     }
-    signal
+    observation
 }
 
 /// Detects when a live member is suspected.

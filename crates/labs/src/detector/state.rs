@@ -68,8 +68,8 @@ pub(super) fn suspected_or_faulty_peers(member: &Member) -> impl Iterator<Item =
     member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Trusted).map(|(id, _)| *id)
 }
 
-/// Returns whether `step` may have changed who is healthy or whom a member trusts. Members note every change of
-/// opinion, so most messages and timers cannot.
+/// Returns whether `step` may have changed who is healthy or whom a member trusts. Members record a note for
+/// every status change, so a message or timer without one changes nothing.
 pub(super) fn may_change_suspicions(step: &Step) -> bool {
     let is_change =
         |note: &Note| matches!(note, Note::Suspects { .. } | Note::Trusts { .. } | Note::Buried { .. });

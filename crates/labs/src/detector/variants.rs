@@ -74,11 +74,11 @@ const RESTART_NOTICED: &str = "restart-noticed";
 const FLAPPING_SEEN: &str = "flapping-seen";
 const CLAIMS: &[&str] = &[COMPLETENESS, ACCURACY, RESTART_NOTICED];
 
-/// A process hangs while its kernel accepts connections.
+/// Counterexample: a process hangs while its kernel accepts connections.
 const HUNG_PROCESS_RUN: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
 const DEAD_MEMBER_RUN: &str = "detector:send-only;r1;s1;@1182000crash.n3";
 const EAGER_TIMEOUT_RUN: &str = "detector:eager;r1;s1";
-/// n3 is up for one check in three.
+/// Counterexample: n3 flaps, and is up for only one check in three.
 pub(super) const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000000crash.n3;@1450000restart.n3;\
     @1600000crash.n3;@2050000restart.n3;@2200000crash.n3;@2650000restart.n3;@2800000crash.n3;@3250000restart.n3";
 

@@ -1,4 +1,4 @@
-//! The direct controls: fail the leader in three ways, and repair everything.
+//! The direct controls: crash or pause the leader, partition the network, start a ring election, and heal.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::control::Control;
@@ -18,7 +18,7 @@ pub(super) fn controls(algorithm: Algorithm, world: World<'_>) -> Vec<Control> {
         0 | 1 => Vec::new(),
         count => running().take(count.div_ceil(2)).map(|node| node.id).collect(),
     };
-    // A repaired ring stays without a leader until a node that knows the latest epoch starts an election.
+    // After healing, a ring stays without a leader until a node that knows the latest epoch starts an election.
     let third = if algorithm == Algorithm::Ring {
         let starter = running().max_by_key(|node| leader_view(*node).map(|view| view.epoch));
         Control::command(strings::START_ELECTION, &world, starter.map(|node| node.id), "elect")

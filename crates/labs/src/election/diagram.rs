@@ -1,6 +1,6 @@
-//! The diagram: a headline that says who leads, above a picture of the algorithm.
+//! The diagram: a headline that names the leader, above an algorithm-specific view of the nodes.
 //!
-//! Every node has a colour, and wears that of the leader it believes in, so split brain is two colours.
+//! Each node is drawn in the colour of the node that it considers leader, so split brain shows as two colours.
 
 mod columns;
 mod common;
@@ -82,7 +82,7 @@ fn draw_headline(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     diagram.widgets(None).headline(rect, &figure, &caption, tint);
 }
 
-/// Draws the number of messages of each kind that the latest election has cost.
+/// Draws the number of messages of each kind sent in the latest election.
 fn draw_counts(diagram: &mut Diagram<'_>, mut rect: Rect, epoch: u32, sent: &[(&str, u32)]) {
     if epoch == 0 {
         return;

@@ -1,5 +1,5 @@
-//! Records the latest election for the diagram: its messages, how far each id has
-//! travelled around the ring, and whom the last deletion woke.
+//! Records the latest election for the diagram: its messages, how far each id has travelled around the ring,
+//! and which candidates the last znode deletion notified.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
@@ -41,7 +41,7 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Starts afresh if `epoch` is new, and returns whether it is the latest.
+    /// Resets the history if `epoch` is new, and returns whether `epoch` is the latest.
     fn enter(&mut self, epoch: u32) -> bool {
         if epoch > self.epoch {
             *self = Self { epoch, ..Self::default() };

@@ -69,7 +69,7 @@ fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
     if is_quiescent { TrialSample::Value(f64::from(count)) } else { TrialSample::Censored(f64::from(count)) }
 }
 
-/// The number of messages that the bully algorithm sends after the highest node crashes.
+/// Measures the number of messages that the bully algorithm sends after the highest node crashes.
 pub(super) static BULLY_MESSAGES: Experiment =
     experiment::BULLY_MESSAGES.build(2, || vec![max_nodes_setting(20)], all_bully_series);
 
@@ -107,7 +107,7 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
     }
 }
 
-/// The number of `ELECTION` hops in the Chang–Roberts algorithm.
+/// Measures the number of `ELECTION` hops in the Chang–Roberts algorithm.
 pub(super) static RING_ELECTION_MESSAGES: Experiment =
     experiment::RING_ELECTION_MESSAGES.build(500, || vec![max_nodes_setting(50)], all_ring_series);
 
@@ -136,7 +136,7 @@ fn ring_series(nodes: u64, order: &'static str, value: f64) -> TrialSeries {
     }
 }
 
-/// The probability of a tie for the highest random number.
+/// Measures the probability of a tie for the highest random number.
 pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.build(
     4_000,
     || vec![setting::NUMBERS.number(1..=10_000, 10)],

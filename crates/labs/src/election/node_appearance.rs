@@ -1,4 +1,5 @@
-//! Summaries of nodes: each participant's role, and what it believes or is waiting for.
+//! Summaries of nodes: each participant's role, and the leader that it follows or the event that it is
+//! waiting for.
 
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};

@@ -9,8 +9,8 @@ use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
 use super::state::{leader_view, leaders, participants};
 use super::{Step, World};
 
-/// Returns the lab's properties, including the herd check if `uses_service` is set. If the nodes start
-/// idle, no leader is owed until an election begins.
+/// Returns the lab's properties, including the herd check if `uses_service` is set. If the nodes start idle,
+/// no leader is required until an election begins.
 pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
     let mut properties = vec![
         Property::new(
@@ -99,7 +99,7 @@ fn same_leader(state: &mut AdoptedLeaders, world: World<'_>, step: Step<'_>) -> 
     }
 }
 
-/// The state of the liveness check.
+/// The conditions under which the `leader-elected` monitor expects a leader.
 #[derive(Clone, Hash)]
 struct LivenessState {
     is_announced: bool,
@@ -155,18 +155,18 @@ struct NotifiedWatchers {
 /// Checks that deleting a znode notifies at most one candidate.
 fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) -> Observation {
     let notes = step.notes();
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for note in notes {
         // Setting a watch already exercises the property.
         if let Note::Watches { .. } = note {
-            signal = Observation::Held;
+            observation = Observation::Held;
         }
         let Note::Service(ServiceNote::WatchFired { client, path, change: WatchedChange::Deleted, .. }) =
             note
         else {
             continue;
         };
-        signal = match state.by_znode.get(path) {
+        observation = match state.by_znode.get(path) {
             Some(first) if first == client => Observation::Held,
             Some(first) => {
                 return Observation::Violated(vec![
@@ -181,5 +181,5 @@ fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) ->
             }
         };
     }
-    signal
+    observation
 }

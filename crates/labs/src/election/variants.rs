@@ -93,8 +93,8 @@ const RING_CONSTRAINTS: &[SettingConstraint] = &[
 const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::FREQUENT_PINGS,
-        // A client takes a ping to be a whole interval old when it is answered, and the next answer is another
-        // interval away.
+        // A client assumes that an acknowledged ping was sent a whole interval ago, and the next
+        // acknowledgement takes another interval.
         holds: |settings| {
             settings.number(setting::SESSION_TIMEOUT_US)
                 > 2 * settings.number(setting::PING_US) + 2 * settings.round_trip_us()

@@ -216,7 +216,7 @@ fn draw_bracket(
     }
 }
 
-/// Draws the link between the sites, and says how it replicates.
+/// Draws the link between the sites, labelled with its replication mode or failure.
 fn draw_replication(world: World<'_>, diagram: &mut Diagram<'_>, mut wan: Rect) {
     let [one, other]: [NodeId; 2] = SITES;
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
@@ -239,7 +239,7 @@ fn draw_replication(world: World<'_>, diagram: &mut Diagram<'_>, mut wan: Rect) 
     }
 }
 
-/// Styles a message. Heartbeats and the sites' routine exchanges with the witness are quiet.
+/// Styles a message. Heartbeats and the sites' routine exchanges with the witness are background traffic.
 pub(super) fn message_style(
     world: World<'_>,
     (from, to): (NodeId, NodeId),

@@ -7,19 +7,19 @@ use faultscope_sim::StepKind;
 
 use super::{Step, World, state};
 
-/// The number of runs of acknowledged writes kept. A client starts a new run only after a crash.
+/// The number of ranges of consecutive acknowledged writes kept. A client starts a new range only after a crash.
 const MAX_RUNS: usize = 128;
-/// The number of lost writes kept by name.
+/// The number of lost writes that are kept individually. Older ones are only counted.
 const MAX_NAMED_LOSSES: usize = 64;
 
-/// The fate of acknowledged writes.
+/// The acknowledged writes, and those that the active site lacks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
-    /// Runs of consecutive acknowledged writes, as the first write and the last serial.
+    /// The ranges of consecutive acknowledged writes, as `(first write, last serial number)`.
     acknowledged: Vec<(Write, u32)>,
     /// The latest view in which a site acted as the active one.
     latest: Option<View>,
-    /// The number of acknowledged writes that this site lacks.
+    /// The number of acknowledged writes that the active site of that view lacks.
     pub(super) lost_count: u64,
     /// The most recent of those writes.
     pub(super) lost: Vec<Write>,

@@ -17,18 +17,18 @@ use super::strings::setting as lab_setting;
 use super::variants::{ASYNC, FailoverModel, WITH_WITNESS};
 use super::{Step, World};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
 
 fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
     vec![ReportedStatistic {
         statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: words::FORMULA }),
+        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
     }]
 }
 

@@ -109,7 +109,8 @@ fn in_sync((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
 /// The time of the last acknowledgement before an outage, and the recovery milestones reached since.
 #[derive(Clone, Default, Hash)]
 struct OutageTimes {
-    /// Kept per client, because a deposed site may go on serving some of them.
+    /// The time of each client's last acknowledgement. Clients differ, because a deposed site may still serve
+    /// some.
     answered_us: VecMap<NodeId, u64>,
     detected_us: u64,
     decided_us: u64,
@@ -134,7 +135,7 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
     }
     let Some(client) = acknowledged_write(step).and(step.node) else { return Observation::NotApplicable };
     let OutageTimes { detected_us, decided_us, started_us, .. } = *times;
-    // A client that was served after the detection was not cut off, so it has no service to get back.
+    // A client that was served after the detection had no outage, so it cannot show a recovery.
     let was_cut_off = times.answered_us.get(&client).is_none_or(|&at_us| at_us <= detected_us);
     if started_us == 0 || !was_cut_off {
         if decided_us == 0 || !was_cut_off {

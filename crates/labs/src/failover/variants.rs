@@ -41,11 +41,11 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     },
 }];
 
-/// Write a1 has not been replicated when site 1 and its link fail.
+/// Counterexample: write a1 has not been replicated when site 1 and its link fail.
 pub(super) const LOST_WRITE_RUN: &str = "failover:active-passive-async;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000cut.n1.n2;@301000do.c1.write;@400000crash.z1;@401000heal";
 
-/// Only the link between the sites fails, and each site believes that the other is down.
+/// Counterexample: only the link between the sites fails, and each site presumes that the other is down.
 pub(super) const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
     disk_us=1000-1000;@300000cut.n1.n2";
 

@@ -31,7 +31,7 @@ pub(super) struct ReportSample {
     pub(super) healthy_hosts: u32,
 }
 
-/// The history of a run.
+/// The recent calls, request outcomes and console telemetry of a run.
 #[derive(Clone, Default)]
 pub(super) struct IncidentHistory {
     /// The calls for each caller and callee.
@@ -46,7 +46,7 @@ pub(super) struct IncidentHistory {
     pub(super) events: Vec<(u64, ConsoleEvent)>,
 }
 
-/// Inserts an item in time order, which delayed messages do not keep, and drops the oldest beyond the limit.
+/// Inserts a sample in time order, since messages may arrive out of order. Drops the oldest if the list is full.
 fn insert_sample<T>(samples: &mut Vec<T>, sample: T, time_us: fn(&T) -> u64) {
     let index = samples.partition_point(|other| time_us(other) <= time_us(&sample));
     samples.insert(index, sample);
@@ -108,7 +108,7 @@ impl History<IncidentNode> for IncidentHistory {
                     calls.sent_us = step.at_us;
                     calls.unanswered_since_us.get_or_insert(step.at_us);
                 }
-                // The shop's trace tells a timely response from the stock from a late one.
+                // The shop's trace shows whether the stock replica responded in time.
                 Message::Served { trace, .. } => match trace[..] {
                     [(stock, SpanStatus::Ok), _] => self.record_response(id, stock),
                     _ => _ = self.error_reports_us.insert(id, step.at_us),

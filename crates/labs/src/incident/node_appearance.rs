@@ -20,7 +20,7 @@ pub(super) fn name(node: Node<'_>) -> LocalizedText {
     }
 }
 
-/// Returns the job of a host, which keeps it on disk while it is down.
+/// Returns the service and version that a host runs, from disk if it is down.
 pub(super) fn job(node: Node<'_>) -> Option<ServiceVersion> {
     match node.machine() {
         Some(IncidentNode::Host(host)) => host.replica.map(|replica| replica.job),
@@ -57,7 +57,7 @@ pub(super) fn appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         role,
         remark,
         severity,
-        // No lesson's question asks about a count that is already on display.
+        // No lesson question asks about these counts, so the remark need not be hidden during one.
         remark_is_input: true,
         ..NodeAppearance::default()
     }

@@ -83,12 +83,12 @@ impl FaultModelTracker {
             return;
         }
         let was_quiet = self.has_settled(step.at_us);
-        let dies = step.kind == StepKind::Crash;
-        self.machine = host.filter(|_| dies && self.last_fault_us.is_none()).map(machine_of);
+        let is_crash = step.kind == StepKind::Crash;
+        self.machine = host.filter(|_| is_crash && self.last_fault_us.is_none()).map(machine_of);
         let hangs = usize::from(step.kind == StepKind::Command);
         let is_host_fault =
             matches!(step.kind, StepKind::Crash | StepKind::Restart | StepKind::Command) && host.is_some();
-        let has_enough_hosts = running_hosts(world).count() + usize::from(dies) >= self.replicas;
+        let has_enough_hosts = running_hosts(world).count() + usize::from(is_crash) >= self.replicas;
         self.is_single_fault =
             was_quiet && is_host_fault && has_enough_hosts && faulty_replica_count(world) == hangs;
         self.hanging = if self.is_single_fault { hangs } else { 0 };
@@ -213,7 +213,7 @@ fn blames_only_faulty(tracker: &mut FaultModelTracker, world: World<'_>, step: S
     }
 }
 
-/// Detects when a healthy replica is blamed at a time that `right-one` does not judge.
+/// Detects when a healthy replica is blamed outside the fault model, where `right-one` does not apply.
 fn blamed_outside_model(tracker: &mut FaultModelTracker, world: World<'_>, step: Step<'_>) -> Observation {
     tracker.observe(world, step);
     match blamed_healthy_host(world, step).filter(|_| !tracker.is_within_model(world)) {

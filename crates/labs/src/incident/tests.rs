@@ -244,8 +244,8 @@ fn submit_action(session: &mut Session, action: OperatorAction) {
 
 /// Returns whether redundancy is restored, or the alert was dismissed and no request has failed.
 fn is_resolved(session: &Session) -> bool {
-    let is_whole = monitor(session.world().into()).is_some_and(|monitor| monitor.incident.restored_us > 0);
-    is_whole || console(session).is_dismissed && failed_requests(session) == 0
+    let is_restored = monitor(session.world().into()).is_some_and(|monitor| monitor.incident.restored_us > 0);
+    is_restored || console(session).is_dismissed && failed_requests(session) == 0
 }
 
 /// Runs a scenario, polling `decide` for an action at each interval.

@@ -61,7 +61,7 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     },
 ];
 
-/// The number of requests per customer that stands for a load without end.
+/// The maximum number of requests per customer, which stands for an unbounded workload.
 const MAX_REQUESTS: u64 = 1_000_000;
 
 /// Returns whether a hung replica fails a request in every check interval. It still answers probes, and one check
@@ -81,9 +81,9 @@ fn has_steady_traffic(settings: &Settings) -> bool {
 
 const CLAIMS: &[&str] = &["no-last-one", "masked", "right-one", "back-to-n"];
 
-/// The only shop replica crashes.
+/// Counterexample: the only shop replica crashes.
 pub(super) const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
-/// A stock replica hangs, and the shop reports the errors.
+/// Counterexample: a stock replica hangs, and the shop reports the errors.
 pub(super) const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
 
 /// The variant with redundancy and all rules enabled.

@@ -1,4 +1,4 @@
-//! The direct controls: start an increment, fail the lock holder, and repair everything.
+//! The direct controls: start an increment, pause or crash the lock holder, and heal.
 
 use faultscope_framework::lab::control::Control;
 use faultscope_protocol::lock::{Client, Phase, Variant};

@@ -5,7 +5,7 @@ use faultscope_protocol::coordination;
 use faultscope_protocol::coordination::{Client, Role, Server, SessionState};
 use serde_json::{Value, json};
 
-pub(super) mod words {
+pub(super) mod strings {
     use faultscope_protocol::coordination::{Message, Note, OpError, OpResult, WatchedChange};
 
     use super::last_part;
@@ -13,14 +13,14 @@ pub(super) mod words {
     include!(concat!(env!("OUT_DIR"), "/lock/coordination.rs"));
 }
 
-pub(crate) use words::{message, note};
+pub(crate) use strings::{message, note};
 
 /// Returns the last segment of a znode path.
 pub(crate) fn last_part(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Serialises a server. The tree shown is the accepted one, so entries after `committed` may be rolled back.
+/// Serialises a server. The znodes come from its accepted state, so changes after `committed` may be rolled back.
 pub(crate) fn server_state(server: &Server) -> Value {
     let role = match &server.role {
         Role::Follower => "follower",

@@ -1,5 +1,5 @@
-//! The picture of the coordination service, which the lock and election labs share: a queue of znodes with their
-//! watches and sessions, above the servers that store it.
+//! The diagram of the coordination service, which the lock and election labs share: a queue of znodes with
+//! their watches and sessions, above the servers that store it.
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
@@ -16,12 +16,12 @@ use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 use faultscope_sim::{ArmedTimer, Node};
 use serde_json::Value;
 
-use super::coordination::{self, last_part, words};
+use super::coordination::{self, last_part, strings};
 
-/// The smallest distance between two znodes in the queue, in pixels. Those that do not fit are counted.
+/// The smallest distance between two znodes in the queue, in pixels. Any that do not fit are shown as a count.
 const MIN_ZNODE_PITCH: f64 = 26.0;
 
-/// A coordination service and its clients, as its host lab sees them.
+/// The state of a coordination service and its clients, supplied by the lab that embeds it.
 pub(crate) struct Ensemble<'a> {
     /// The product's name, such as "ZooKeeper".
     pub(crate) product: &'a str,
@@ -75,12 +75,12 @@ pub(crate) fn time_left(timer: &ArmedTimer, now_us: u64) -> (u64, f64) {
     (left_us, left_us as f64 / total_us as f64)
 }
 
-/// Summarises a server. `leader` is the product's word for the server that leads.
+/// Summarises a server. `leader` is the product's term for the leader role, such as Chubby's "master".
 pub(crate) fn server_appearance(server: &Server, leader: LocalizedText, lang: Lang) -> NodeAppearance {
     let (role, outline) = match &server.role {
         Role::Leader(state) if state.is_established => (leader, Outline::Plain),
-        Role::Leader(_) | Role::Candidate(_) => (words::ELECTING, Outline::Tentative),
-        Role::Follower => (words::REPLICA, Outline::Plain),
+        Role::Leader(_) | Role::Candidate(_) => (strings::ELECTING, Outline::Tentative),
+        Role::Follower => (strings::REPLICA, Outline::Plain),
     };
     NodeAppearance { role: role.get(lang).to_owned(), outline, ..NodeAppearance::default() }
 }
@@ -111,7 +111,7 @@ impl Ensemble<'_> {
         let title = format!("{} {}", self.product, self.root);
         let mut inside = diagram.widgets(None).zone(rect, &title, Tint::Neutral);
         if self.leader().is_none() {
-            let (text, mut header) = (diagram.localize(words::UNAVAILABLE), rect.inset(8.0, 6.0));
+            let (text, mut header) = (diagram.localize(strings::UNAVAILABLE), rect.inset(8.0, 6.0));
             header.take_left(font::CAPTION.bold().width_of(&title) + 8.0);
             diagram.widgets(None).text(header.take_top(18.0), text, font::BODY.end(), ColorToken::Warn);
         }
@@ -137,7 +137,7 @@ impl Ensemble<'_> {
             let rect = row.column(index, count, 8.0).centered(170.0, row.height);
             let mut style = diagram.node_style(node.id, NodeShape::Box);
             if self.leader().is_some_and(|leader| leader.id == node.id) {
-                style.status = diagram.localize(words::SERVING).to_owned();
+                style.status = diagram.localize(strings::SERVING).to_owned();
             }
             // Without space for everything, the id identifies a server better than the shared name.
             let name = if rect.width >= 130.0 { style.name.clone() } else { String::new() };
@@ -167,7 +167,7 @@ impl Ensemble<'_> {
         if queue.is_empty() {
             widgets.chip(
                 cell(0),
-                &Chip::new(words::NO_ZNODES.get(lang), Tint::Neutral).with_state(ChipState::Absent),
+                &Chip::new(strings::NO_ZNODES.get(lang), Tint::Neutral).with_state(ChipState::Absent),
             );
         }
         let timers: Vec<(Value, &ArmedTimer)> = self.leader().map_or_else(Vec::new, |leader| {
@@ -202,7 +202,7 @@ impl Ensemble<'_> {
                     };
                     widgets.first_fitting(
                         label,
-                        &[words::WATCH.get(lang)],
+                        &[strings::WATCH.get(lang)],
                         font::CAPTION,
                         ColorToken::InkSoft,
                     );

@@ -1,7 +1,7 @@
 //! The diagram: the lock service above the clients and the counter that they share, and a timeline that compares
 //! the service's view with the clients' beliefs.
 //!
-//! Each client has a colour, which its key, its padlock and its spans share.
+//! Each client has one colour, used for its key icon, the padlock that it holds and its timeline spans.
 
 mod service;
 #[cfg(test)]
@@ -141,7 +141,7 @@ fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, nod
         let panel = Rect { x: rect.x + 3.0, width: rect.width - 6.0, height: inside.height + 3.0, ..inside };
         widgets.pen().rect(panel, 3.0, Style::fill(tint.fill()));
     }
-    // A warning takes precedence over the key.
+    // If space is short, a warning takes precedence over the key icon.
     let needed = if client.holding.is_none() || !warning.is_empty() { 14.0 } else { 34.0 };
     if inside.height >= needed {
         let line = Rect { x: rect.x + 4.0, width: rect.width - 8.0, ..inside.take_bottom(16.0) };
@@ -213,7 +213,7 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     style.shape = if is_cylinder { NodeShape::Cylinder } else { NodeShape::Box };
     let mut inside = diagram.node(node.id, rect, &style);
     if is_cylinder && node.status == Status::Up {
-        // The line for the status is unused.
+        // Reclaim the status line, which is empty.
         inside.height += 16.0;
     }
     let mut widgets = diagram.widgets(node.id);

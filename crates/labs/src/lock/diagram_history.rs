@@ -1,5 +1,5 @@
-//! The recent past that the diagram shows: who held the lock, who believed that they did, and which request the
-//! counter last rejected.
+//! The recent history that the diagram shows: who held the lock, who believed that they did, and which
+//! request the counter last rejected.
 
 use std::collections::VecDeque;
 
@@ -20,7 +20,7 @@ pub(super) enum SpanKind {
     Granted,
     /// It believed that it held the lock.
     Believed,
-    /// It was frozen.
+    /// It was paused.
     Frozen,
 }
 
@@ -31,7 +31,7 @@ pub(super) struct TimelineInterval {
     pub(super) client: NodeId,
     pub(super) token: Option<u64>,
     pub(super) from_us: u64,
-    /// The end, or `u64::MAX` while the span lasts.
+    /// The end time in microseconds, or `u64::MAX` while the span is open.
     pub(super) until_us: u64,
 }
 
@@ -54,7 +54,8 @@ impl History {
         self.finished.iter().chain(&self.open).filter(move |span| span.kind == kind)
     }
 
-    /// Makes `current` the open spans of a kind, either for one client or for all.
+    /// Closes the open spans of `kind` that are not in `current`, and opens the new ones. If `client` is
+    /// given, only its spans are closed.
     fn update(
         &mut self,
         kind: SpanKind,

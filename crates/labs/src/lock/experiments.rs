@@ -13,11 +13,11 @@ use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 use super::variants::{TTL, ZNODE};
 use super::{Node, Step, World};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/lock/experiments.rs"));
 }
 
-use words::experiment;
+use strings::experiment;
 
 /// ZooKeeper defaults with a 2 s tick: sessions last at least two ticks and expire on a tick. Clients ping
 /// three times per session timeout.
@@ -90,7 +90,7 @@ fn session_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
         statistics: reported,
         trial: Box::new(move |seed| handover_time(seed, product, leader_crashes)),
     };
-    let source = words::ZOOKEEPER;
+    let source = strings::ZOOKEEPER;
     Ok(vec![
         series(
             "ZooKeeper, 1 s",
@@ -104,7 +104,7 @@ fn session_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             ZOOKEEPER_FAILOVER,
             true,
         ),
-        series("etcd, 1 s", vec![seconds(Statistic::MEDIAN, 2.0, words::ETCD_GRANTED)], ETCD, false),
+        series("etcd, 1 s", vec![seconds(Statistic::MEDIAN, 2.0, strings::ETCD_GRANTED)], ETCD, false),
     ])
 }
 
@@ -157,7 +157,7 @@ fn clock_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
         series("Redis, clocks agree", ReportedStatistic::new(Statistic::Mean), 0),
         series(
             "Redis, replica 20 s ahead",
-            ReportedStatistic::with_reference(Statistic::Mean, 2.0, words::REDIS),
+            ReportedStatistic::with_reference(Statistic::Mean, 2.0, strings::REDIS),
             20 * SECOND_US as i64,
         ),
     ])

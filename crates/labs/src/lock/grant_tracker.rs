@@ -261,8 +261,8 @@ impl Grant {
     }
 }
 
-/// Returns whether the client is still waiting for or using this grant. One made after it gave up or crashed
-/// has no holder.
+/// Returns whether the client is still waiting for or using this grant. A grant made after the client gave up
+/// or crashed has no holder.
 fn is_current_attempt(world: World<'_>, owner: LockAttemptId) -> bool {
     let client = world.node(owner.client).and_then(state::as_client);
     let attempt = client.filter(|client| client.owner(owner.client) == Some(owner));

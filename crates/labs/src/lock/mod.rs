@@ -1,7 +1,7 @@
 //! The distributed lock lab: clients increment a shared counter under various locks, correct and flawed.
 //!
-//! Every variant runs [`faultscope_protocol::lock`]. `grant_tracker` tracks the service's grants for the monitors,
-//! and `state` derives the node state shown in diagrams and traces.
+//! Every variant runs [`faultscope_protocol::lock`]. `grant_tracker` tracks the service's grants for the
+//! monitors, and `state` derives the node state shown in diagrams and traces.
 
 mod controls;
 pub(crate) mod coordination;

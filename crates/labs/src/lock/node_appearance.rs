@@ -10,7 +10,7 @@ use faultscope_protocol::lock::{
 
 use super::{Node, World, coordination_diagram, state, strings};
 
-/// Returns the timeline epoch that stands for a client.
+/// Returns the timeline epoch that represents a client, which is its number.
 pub(super) fn client_epoch(client: NodeId) -> u64 {
     u64::from(client.number())
 }
@@ -83,7 +83,7 @@ fn padlock_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
     }
 }
 
-/// Summarises a client. The remark is set only if it acts as the sole lock holder without being that.
+/// Summarises a client. The remark is set only if the client wrongly acts as the sole lock holder.
 fn client_appearance(world: World<'_>, id: NodeId, client: &Client, lang: Lang) -> NodeAppearance {
     let mut appearance = NodeAppearance { role: activity(client, lang), ..NodeAppearance::default() };
     let uses_lock = world.params().is_some_and(|params| params.variant != Variant::None);

@@ -91,10 +91,10 @@ fn client_name(owner: LockAttemptId) -> String {
 }
 
 /// Returns the first violation, or otherwise whether any check applied.
-fn most_severe(signals: impl Iterator<Item = Observation>) -> Observation {
-    signals.fold(Observation::NotApplicable, |worst, signal| match (&worst, &signal) {
+fn most_severe(observations: impl Iterator<Item = Observation>) -> Observation {
+    observations.fold(Observation::NotApplicable, |worst, next| match (&worst, &next) {
         (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => worst,
-        _ => signal,
+        _ => next,
     })
 }
 

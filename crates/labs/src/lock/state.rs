@@ -9,7 +9,7 @@ use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
-    Client, LOCK_ROOT, Lock, LockAttemptId, LockKey, MUTEX, Mutex, RESOURCE, Resource, SERVICE, Stable,
+    Client, LOCK_ROOT, LocalMutex, Lock, LockAttemptId, LockKey, MUTEX, RESOURCE, Resource, SERVICE, Stable,
     Store, Variant,
 };
 use faultscope_sim::Status;
@@ -151,7 +151,7 @@ pub(super) fn stall_reason(world: World<'_>) -> Option<StallReason> {
 }
 
 /// Returns whether the service's holder is unaware of its lock. A client that is acquiring or releasing the
-/// lock is not, unless the lock dates from before its restart.
+/// lock counts as unaware only if it has restarted.
 fn has_forgotten_lock(node: Node<'_>) -> bool {
     let has_restarted = node.crash_count() > 0;
     as_client(node).is_some_and(|client| client.holding.is_none() && (has_restarted || client.job.is_none()))
@@ -265,7 +265,7 @@ fn store_state(store: &Store) -> Value {
     })
 }
 
-fn mutex_state(mutex: &Mutex) -> Value {
+fn mutex_state(mutex: &LocalMutex) -> Value {
     json!({
         "holder": mutex.holder.map(|owner| owner.client),
         "owner": mutex.holder.map(|owner| owner.to_string()),

@@ -238,7 +238,7 @@ fn long_pauses(variant: &str, seed: u64) -> String {
 }
 
 #[test]
-fn ledger_grants_match_disk_oracle() {
+fn tracked_grants_match_disk_oracle() {
     for id in ["ttl-fenced", "znode", "chubby"] {
         let variant = LAB.variant(id).expect("the variant should exist");
         let mut total_grants = 0;
@@ -249,8 +249,8 @@ fn ledger_grants_match_disk_oracle() {
             let spec = if seed % 2 == 0 { trial.spec().to_string() } else { long_pauses(id, seed) };
             let session = run_until(&spec, 8_000_000);
             let (mut known, mut owners) = (Zxid::default(), Vec::new());
-            session.run().replay(1, session.len(), |moment, _| {
-                let owner = granted_by_disks(&moment.world, &mut known);
+            session.run().replay(1, session.len(), |state, _| {
+                let owner = granted_by_disks(&state.world, &mut known);
                 if owner.is_some() && owner.as_ref() != owners.last() {
                     owners.extend(owner);
                 }

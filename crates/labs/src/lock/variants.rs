@@ -46,7 +46,7 @@ const FAULTS: [FaultKind; 11] = [
     FaultKind::SlowProcessor,
 ];
 
-/// The assumptions tutorials make implicitly, and the faults injected nonetheless.
+/// The assumptions that tutorials leave implicit, and the faults under which their locks are checked.
 const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &FAULTS,
     max_down_percent: 100,
@@ -102,8 +102,8 @@ const FAST_SERVICE: SettingConstraint = SettingConstraint {
         service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
     },
 };
-/// A release notifies all waiting clients at once, and the first to create the znode wins. With a constant latency,
-/// ties always go to the same clients. The upper bound of a range is exclusive.
+/// A release notifies all waiting clients at once, and the first to create the znode wins. With a constant
+/// latency, ties always go to the same clients. The upper bound of a range is exclusive.
 const VARYING_LATENCY: SettingConstraint = SettingConstraint {
     description: strings::VARYING_LATENCY,
     holds: |settings| {

@@ -82,12 +82,13 @@ fn simulate_count(text: &str, faults: Option<u64>) -> Option<CountReport> {
     settings
         .set(setting::TEXT.key, SettingValue::FreeText(text_setting::intern(text_setting::normalize(text))));
     settings.set(setting::MAP_US.key, SettingValue::Number(1_000));
-    let mut plan = build_config(&MAPREDUCE, &settings, faults.unwrap_or(1), false);
-    let actions = faults
-        .map_or(Vec::new(), |seed| nemesis(&MAPREDUCE, &settings, &plan, seed, FAULTS_END_US).actions(&plan));
-    plan.properties.clear();
-    let healed_us = actions.last().map_or(0, |pinned| pinned.time.at_us);
-    let mut run = Run::new(plan.into(), actions);
+    let mut config = build_config(&MAPREDUCE, &settings, faults.unwrap_or(1), false);
+    let actions = faults.map_or(Vec::new(), |seed| {
+        nemesis(&MAPREDUCE, &settings, &config, seed, FAULTS_END_US).actions(&config)
+    });
+    config.properties.clear();
+    let healed_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us);
+    let mut run = Run::new(config.into(), actions);
     let mut until_us = healed_us;
     while until_us < TIME_LIMIT_US {
         until_us += 1_000_000;

@@ -101,8 +101,8 @@ fn draw_headings(job: &Job<'_>, diagram: &mut Diagram<'_>, headings: [Rect; 5]) 
     }
 }
 
-/// Labels task assignments, reports and input blocks. The shuffle is quiet here because it is drawn between the
-/// tasks.
+/// Labels task assignments, reports and input blocks. Shuffle messages are background traffic, because their
+/// data is drawn between the tasks.
 pub(super) fn message_style(message: &Message) -> MessageStyle {
     match message {
         Message::Block { block: block @ BlockId::Text(_), .. } => {

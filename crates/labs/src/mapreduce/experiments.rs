@@ -16,11 +16,11 @@ use super::state::{master, output_lines, parse_counts};
 use super::strings::setting as lab_setting;
 use super::variants::{LINEAGE, MAPREDUCE};
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/mapreduce/experiments.rs"));
 }
 
-use words::experiment;
+use strings::experiment;
 
 const WORKERS: u64 = 6;
 const REPLICAS: u64 = 3;
@@ -47,7 +47,7 @@ fn block_loss_series(wiped: u64) -> TrialSeries {
     TrialSeries {
         name: format!("{wiped} / {WORKERS}"),
         measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, probability, words::FORMULA)],
+        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, probability, strings::FORMULA)],
         trial: Box::new(move |seed| {
             const WIPE_AT_US: u64 = 150_000;
             let mut workers: Vec<NodeId> = (2..=WORKERS as u16 + 1).map(NodeId::server).collect();
@@ -109,8 +109,8 @@ fn job_duration_us(without: &str, slow_us: u64, seed: u64) -> Option<u64> {
     ]);
     let mut run: Run = trial_run(&MAPREDUCE, &set, seed, vec![slow]);
     let mut ended_us = None;
-    run.play_with_observer(60_000_000, 200_000, |moment, step| {
-        if ended_us.is_none() && master((&moment.world).into()).is_some_and(|master| master.outcome.job > 0) {
+    run.play_with_observer(60_000_000, 200_000, |state, step| {
+        if ended_us.is_none() && master((&state.world).into()).is_some_and(|master| master.outcome.job > 0) {
             ended_us = Some(step.at_us);
         }
     });
@@ -146,7 +146,7 @@ pub(super) static FAILURES: Experiment = experiment::SPARK_FAILURES.build(20, Ve
     let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| TrialSeries {
         name: name.to_owned(),
         measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, share, words::SPARK)],
+        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, share, strings::SPARK)],
         trial: Box::new(move |seed| match run_with_kills(product, kills, seed) {
             Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
             None => TrialSample::Discarded,

@@ -1,4 +1,4 @@
-//! Summaries of nodes.
+//! The one-line summaries of the master and the workers.
 
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;

@@ -23,7 +23,7 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([json!({ "role": role }), value])
 }
 
-/// The master is always the first server.
+/// The id of the master, which is always the first server.
 pub(super) const MASTER: NodeId = NodeId::server(1);
 
 /// Returns the master's state, if it is up.

@@ -128,7 +128,7 @@ impl<'a> Job<'a> {
         let view = |progress, workers, output| TaskView { task, progress, workers, output, fetched: None };
         let accepted = scheduled.and_then(|state| state.completed_by);
         let assigned = || scheduled.into_iter().flat_map(|state| &state.runs).map(|run| run.worker);
-        // A worker that the master has given up on keeps its attempt, but the task is no longer its own.
+        // A worker that is presumed dead may still hold its attempt after the task has been reassigned.
         let is_current = |id: NodeId| {
             let mut owners = accepted.into_iter().chain(assigned()).peekable();
             owners.peek().is_none() || owners.any(|owner| owner == id)

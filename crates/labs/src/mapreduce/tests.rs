@@ -39,8 +39,8 @@ fn liveness_holds_vacuously_without_jobs() {
     assert_eq!(violations("mapreduce:mapreduce;r1;s1;jobs=0", 10), BTreeSet::new());
 }
 
-/// Second-old heartbeats arrive from a worker that has since been presumed dead. Trusting them would delete
-/// needed replicas.
+/// Heartbeats delayed by a second arrive from a worker that has since been presumed dead. Trusting them would
+/// delete needed replicas.
 #[test]
 fn stale_heartbeats_from_dead_workers_are_ignored() {
     for text in [
@@ -175,7 +175,7 @@ fn verdicts_match_disk_oracle() {
             let report = trial.evaluate();
             let text = report.run.to_string();
             let mut oracle = DiskOracle::default();
-            observe(&text, 8_000_000, |moment, step| oracle.observe(&moment.world, step));
+            observe(&text, 8_000_000, |state, step| oracle.observe(&state.world, step));
             let checked = report
                 .properties
                 .iter()

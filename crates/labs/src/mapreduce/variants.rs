@@ -197,12 +197,12 @@ impl LabModel for MapReduceModel {
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
-        // Crash the worker that has the most to lose.
-        let stake = |node: Node<'_>| {
+        // Crash the worker with the most task outputs and running tasks, so that the most work is lost.
+        let work_held = |node: Node<'_>| {
             let worker = state::as_worker(node)?;
             Some((worker.maps.len() + worker.reduced.len() + state::running_tasks(worker).count(), node.id))
         };
-        let victim = world.servers().filter_map(stake).max().map(|(_, id)| id);
+        let victim = world.servers().filter_map(work_held).max().map(|(_, id)| id);
         vec![
             Control::command(command::COUNT.title, &world, Some(state::MASTER), command_name::COUNT),
             Control::crash(strings::CRASH_WORKER, &world, victim),

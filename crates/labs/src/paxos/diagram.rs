@@ -45,7 +45,7 @@ pub(super) struct CaptionedValue {
     pub(super) caption: String,
 }
 
-/// The data of an acceptor or learner.
+/// The values that an acceptor has accepted or a learner has learned.
 pub(super) enum StoredValues<'a> {
     /// The value in one instance.
     Value(Option<CaptionedValue>),
@@ -124,7 +124,7 @@ pub(super) fn draw(world: &World, view: &dyn DiagramSource, diagram: &mut Diagra
         let style = NodeStyle { status: String::new(), ..box_style(diagram, id, rect) };
         let mut content = diagram.node(id, rect, &style);
         if content.height < 16.0 && world.node(id).is_some_and(|node| node.status == Status::Up) {
-            // A flat box has its data beside its name, unless a fault's status needs that space.
+            // A short box has its values beside its name, unless the node's fault status needs that space.
             content = rect
                 .inset(4.0, 3.0)
                 .take_right(rect.width - if style.name.is_empty() { 34.0 } else { 104.0 });
@@ -143,7 +143,7 @@ fn draw_clients(diagram: &mut Diagram<'_>, clients: &[NodeId], place: &dyn Fn(us
     }
 }
 
-/// Returns the style of a box. Its name and status give way to its id, by which lessons refer to it.
+/// Returns the style of a box. A narrow one omits its name or status but keeps its id, which lessons refer to.
 fn box_style(diagram: &Diagram<'_>, id: NodeId, rect: Rect) -> NodeStyle {
     let mut style = diagram.node_style(id, NodeShape::Box);
     let name_width = font::TITLE.width_of(&style.name) + 30.0;
@@ -165,7 +165,7 @@ fn draw_proposer(
     let (progress, value) = view.proposal(id);
     let tint = progress.map_or(Tint::Neutral, |progress| ballot_tint(progress.ballot));
     let mut style = NodeStyle { tint, ..box_style(diagram, id, rect) };
-    // The ballot stands in for a status that does not fit.
+    // Show only the ballot if the full status does not fit.
     let is_cut = style.status != diagram.node_style(id, NodeShape::Box).status;
     if let Some(ballot) = progress.filter(|_| is_cut).map(|progress| progress.ballot.to_string())
         && font::TITLE.width_of(&style.name) + font::BODY.width_of(&ballot) + 46.0 <= rect.width
@@ -252,7 +252,7 @@ fn draw_storage(widgets: &mut WidgetPainter<'_>, mut rect: Rect, storage: Stored
     }
 }
 
-/// Draws a value as large as possible, with its caption below it or, in a flat rectangle, beside it.
+/// Draws a value as large as possible, with its caption below it or, in a wide rectangle, beside it.
 fn draw_value(widgets: &mut WidgetPainter<'_>, mut rect: Rect, value: Option<CaptionedValue>) {
     let CaptionedValue { chip, caption } = value.unwrap_or_else(|| CaptionedValue {
         chip: Chip::new("–", Tint::Neutral).with_state(ChipState::Absent),

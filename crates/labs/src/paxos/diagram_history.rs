@@ -11,7 +11,8 @@ use super::{Node, Step, World};
 
 /// The number of instances whose acceptances are retained.
 const MAX_INSTANCES: usize = 4;
-/// The number of proposals without a majority retained per instance. A duel makes any number of them.
+/// The number of proposals without a majority retained per instance. Duelling proposers can create any number
+/// of them.
 const MAX_OPEN_PROPOSALS: usize = 8;
 
 /// A proposer's latest ballot, which the proposer itself discards once it has learned the result.

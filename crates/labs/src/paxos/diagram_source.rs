@@ -109,7 +109,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
     }
 }
 
-/// Returns a message's name with its ballot in phase 1, and with its value otherwise.
+/// Styles a message with its name and the value that it carries or, if it has none, its ballot.
 pub(super) fn message_style(world: World<'_>, to: NodeId, message: &Message) -> MessageStyle {
     let is_for_learner = matches!(world.node(to).and_then(Node::machine), Some(Paxos::Learner(_)));
     let name = MessageStyle::labeled(faultscope_core::Message::name(message));

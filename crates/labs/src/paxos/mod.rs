@@ -2,8 +2,8 @@
 //! crashes.
 //!
 //! The `multi` variant has its own state machine. The others run [`faultscope_protocol::paxos`], and each
-//! naive one disables a single rule. `acceptance_tracker` tracks accepted and chosen values by observing the acceptors'
-//! messages.
+//! naive one disables a single rule. `acceptance_tracker` tracks accepted and chosen values by observing the
+//! acceptors' messages.
 
 mod acceptance_tracker;
 mod controls;

@@ -125,7 +125,7 @@ fn promise_kept(state: &mut HighestPromises, world: World<'_>, step: Step<'_>) -
     let Some((id, Paxos::Acceptor(acceptor))) = step_machine(world, step) else {
         return Observation::NotApplicable;
     };
-    let signal = match delivered_message(step).filter(|_| step.kind == StepKind::Deliver) {
+    let observation = match delivered_message(step).filter(|_| step.kind == StepKind::Deliver) {
         Some(&Message::Accept { instance, ballot, .. }) => {
             check_new_acceptance(state, id, acceptor, instance, ballot)
         }
@@ -138,7 +138,7 @@ fn promise_kept(state: &mut HighestPromises, world: World<'_>, step: Step<'_>) -
             state.promised.insert((id, instance), promised.map_or(ballot, |promised| promised.max(ballot)));
         }
     }
-    signal
+    observation
 }
 
 fn check_new_acceptance(
@@ -211,16 +211,16 @@ fn duel(preemptions: &mut Preemptions, _: World<'_>, step: Step<'_>) -> Observat
         Note::Overtaken { instance, promised, .. } => Some((instance, promised.proposer)),
         _ => None,
     });
-    let (Some(id), Some((instance, rival))) = (step.node, new_preemptions.next_back()) else {
+    let (Some(id), Some((instance, preemptor))) = (step.node, new_preemptions.next_back()) else {
         return Observation::NotApplicable;
     };
-    preemptions.insert((instance, id, rival));
-    if !preemptions.contains(&(instance, rival, id)) {
+    preemptions.insert((instance, id, preemptor));
+    if !preemptions.contains(&(instance, preemptor, id)) {
         return Observation::NotApplicable;
     }
     Observation::Witnessed(vec![
-        ("first", id.min(rival).to_string()),
-        ("second", id.max(rival).to_string()),
+        ("first", id.min(preemptor).to_string()),
+        ("second", id.max(preemptor).to_string()),
         ("instance", instance.to_string()),
     ])
 }

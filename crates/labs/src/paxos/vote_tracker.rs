@@ -1,4 +1,4 @@
-//! Vote counting shared by the single-decree and Multi-Paxos ledgers.
+//! Vote counting shared by the single-decree and Multi-Paxos acceptance trackers.
 
 use std::hash::Hash;
 

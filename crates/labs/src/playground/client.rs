@@ -128,8 +128,8 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, servers: &[NodeId
     }
 }
 
-/// Generates a client's request with this 0-based number. Requests that only observe visit the servers in turn, so
-/// that none is left out for long.
+/// Generates a client's request with this 0-based number. Requests other than updates and key-value operations
+/// go to the servers in turn, so that each is polled regularly.
 pub(super) fn next_request(
     params: &Params,
     client: NodeId,
@@ -155,7 +155,7 @@ pub(super) fn next_request(
                 let (from, to) = (1 + draw("value", MAX_VALUE), 1 + draw("value", MAX_VALUE));
                 Operation::CompareAndSet { key: current_key, from, to }
             }
-            // An older key shows whether its value has survived the faults since.
+            // Reading an older key checks that its value has survived later faults.
             5 => Operation::ReadKey { key: current_key.saturating_sub(1 + draw("age", 3)) },
             _ => Operation::ReadKey { key: current_key },
         },

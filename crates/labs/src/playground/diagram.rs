@@ -16,7 +16,7 @@ use super::protocol::{Answer, Message, Operation, abbreviate};
 use super::state_machine::PlaygroundNode;
 use super::{Node, World, strings};
 
-/// The colour of `node.show` that follows the eight owner colours.
+/// The `node.show` colour index for red, which follows the eight owner colours.
 const RED: u8 = 9;
 /// The longest payload shown on a message, in characters.
 const MAX_PAYLOAD_CHARS: usize = 14;
@@ -111,7 +111,7 @@ fn draw_server(
     }
 }
 
-/// Describes a server's latest answer, at length and briefly.
+/// Returns a long and a short description of a server's latest answer, and their colour.
 fn describe(Observation { reply, missing, sum }: &Observation, lang: Lang) -> ([String; 2], Tint) {
     let kind = reply.request.operation.kind();
     let (result, tint) = match (&reply.answer, reply.request.operation) {

@@ -13,7 +13,7 @@ use super::{Step, World};
 #[derive(Clone, Default)]
 pub(super) struct Observations {
     pub(super) cost: OperationCost,
-    /// Each server's latest reply, except for acknowledgements where a read says more.
+    /// Each server's latest reply, excluding acknowledgements of broadcasts and additions.
     pub(super) latest: VecMap<NodeId, Observation>,
     /// The messages whose broadcast was acknowledged. The workload bounds their number.
     acknowledged: VecSet<u64>,

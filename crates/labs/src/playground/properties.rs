@@ -213,8 +213,8 @@ fn one_leader(
     }
 }
 
-/// Checks that a majority whose members have reached each other, and nobody else, for [`FAILOVER_US`] follows one of
-/// them. Without this, naming a fixed leader would pass.
+/// Checks that a majority that has been connected, and cut off from all other servers, for [`FAILOVER_US`]
+/// names one of its members as leader. Without this, naming a fixed leader would pass.
 fn failover((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some(&Reply { request, answer: Answer::Leader { leader, .. }, .. }) = step.reply() else {
         return Observation::NotApplicable;
@@ -249,9 +249,9 @@ pub(super) fn leader_name(leader: Option<NodeId>) -> String {
 
 /// A condition on the clients' observations since the last fault, which must become true and stay true.
 trait Goal: Clone + Hash + Send + Sync + 'static {
-    /// Forgets the observations, because a fault may have invalidated them.
+    /// Discards the observations, because a fault may have invalidated them.
     fn forget(&mut self);
-    /// Records a step. Returns whether it gave the servers new work, for which they get time again.
+    /// Records a step. Returns whether it gave the servers new work, which restarts the liveness deadline.
     fn record(&mut self, step: Step<'_>) -> bool;
     /// Describes what is missing, or returns `None` if the condition holds.
     fn obligation(&self, world: World<'_>) -> Option<Evidence>;

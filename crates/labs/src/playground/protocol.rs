@@ -36,7 +36,7 @@ pub(super) struct Params {
     #[serde(skip)]
     pub(super) program: Program,
     pub(super) servers: u16,
-    /// The number of each client's first requests that may be updates, where replicas must converge afterwards.
+    /// The number of initial requests per client that may be updates. It is 0 unless replicas must converge.
     pub(super) update_window: u64,
     /// The time that a client waits for a reply, in microseconds.
     pub(super) timeout_us: u64,
@@ -178,7 +178,7 @@ impl Operation {
     }
 }
 
-/// A client's command.
+/// A client's command: an operation and the server to send it to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Request {
     pub(super) server: NodeId,
@@ -237,7 +237,7 @@ pub(super) enum Answer {
 /// The error codes which state that an operation did not happen. After any other, its outcome is unknown.
 const DEFINITE_ERROR_CODES: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
-/// The end of a request.
+/// The result of a request, as its client reports it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub(super) struct Reply {
     pub(super) request: Request,

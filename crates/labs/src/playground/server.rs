@@ -20,7 +20,7 @@ pub(super) struct Server {
     pub(super) process: Process,
     /// The latest call of a handler.
     pub(super) call: Call,
-    /// The lines that it logged.
+    /// The lines logged during that call.
     pub(super) log: Vec<Arc<str>>,
     /// The label and colour from `node.show`.
     pub(super) label: Arc<str>,
@@ -37,7 +37,7 @@ pub(super) enum Call {
     Init,
     OnMessage(NodeId, Arc<str>),
     OnTimer(Arc<str>),
-    /// `onMessage` with the `topology` request, if that has failed.
+    /// `onMessage` with the `topology` request. Recorded only if that call fails.
     Topology,
 }
 

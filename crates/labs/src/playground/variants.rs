@@ -36,7 +36,8 @@ struct ChallengeModel {
     parse_command: fn(&[&str]) -> Result<Request, ParseCommandError>,
 }
 
-/// A client sends each request once, so a duplicate could not be told from a second request.
+/// The fault model. It omits duplication, because clients send each request once and a duplicate would count as
+/// a second request.
 const ASSUMPTIONS: Assumptions = Assumptions {
     faults: &[
         FaultKind::Crash,
@@ -286,14 +287,14 @@ impl LabModel for ChallengeModel {
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         let mut properties = properties::all(self.challenge);
-        // Without clients, nothing is observed and nothing is owed.
+        // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {
             property.had_obligation &= settings.number(setting::CLIENTS) > 0;
         }
         properties
     }
 
-    /// Adds the time that one client needs to visit every server twice.
+    /// Returns the recovery time plus the time that one client needs to visit every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let request_us = settings.range(setting::THINK_US).1 + settings.round_trip_us();
         RECOVERY_TIME_US + 2 * settings.number(setting::SERVERS) * request_us

@@ -38,7 +38,7 @@ pub(super) struct ProcessedRecord {
     pub(super) is_repeat: bool,
 }
 
-/// Recent events, each list oldest first.
+/// The recently acknowledged, lost and processed records. Each list is ordered oldest first.
 #[derive(Clone, Default)]
 pub(super) struct QueueHistory {
     pub(super) acknowledged: Vec<AcknowledgedRecord>,
@@ -63,7 +63,7 @@ impl QueueHistory {
         push_bounded(&mut self.acknowledged, entry, MAX_ACKNOWLEDGED);
     }
 
-    /// Moves the records that the partition's leader lacks to the lost ones.
+    /// Marks as lost the acknowledged records that the partition's leader lacks.
     fn find_losses(&mut self, world: World<'_>, partition: TopicPartition) {
         let Some(leader) = state::leader_replica(world, partition) else { return };
         let lost = &mut self.lost;

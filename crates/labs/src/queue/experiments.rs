@@ -18,11 +18,11 @@ use super::work_queue::{Node, Step, World};
 use super::{state, variants};
 use crate::queue::work_queue::strings::setting as work_queue_setting;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/queue/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// A classic queue whose worker crashes after three acknowledgements.
 const RABBITMQ: ProductPreset = ProductPreset {
@@ -120,7 +120,7 @@ fn redelivery_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedT
     let prefetch = settings.number(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
-        10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, words::RABBITMQ)],
+        10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, strings::RABBITMQ)],
         _ => vec![ReportedStatistic::new(Statistic::Mean)],
     };
     let series = |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| {
@@ -197,23 +197,27 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     Ok(vec![
         series(
             "RabbitMQ, persistent: messages",
-            measured(0.0, words::RABBITMQ),
+            measured(0.0, strings::RABBITMQ),
             Box::new(move |seed| surviving_messages(&PERSISTENT, seconds, 0, seed)),
         ),
         series(
             "RabbitMQ, persistent, then idle: messages",
-            measured(1.0, words::RABBITMQ),
+            measured(1.0, strings::RABBITMQ),
             Box::new(move |seed| surviving_messages(&PERSISTENT, seconds, 1_500_000, seed)),
         ),
         series(
             "RabbitMQ, confirmed: messages",
-            measured(1.0, words::RABBITMQ),
+            measured(1.0, strings::RABBITMQ),
             Box::new(move |seed| surviving_messages(&CONFIRMED, seconds, 0, seed)),
         ),
-        series("NATS, worked on: ids", measured(0.0, words::NATS), Box::new(|seed| surviving_ids("1", seed))),
+        series(
+            "NATS, worked on: ids",
+            measured(0.0, strings::NATS),
+            Box::new(|seed| surviving_ids("1", seed)),
+        ),
         series(
             "NATS, still waiting: ids",
-            measured(1.0, words::NATS),
+            measured(1.0, strings::NATS),
             Box::new(|seed| surviving_ids("0", seed)),
         ),
     ])
@@ -297,11 +301,11 @@ pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec:
             &LIBRDKAFKA,
             &[(lab_setting::IN_FLIGHT.key, "5")],
             1.0,
-            words::LIBRDKAFKA,
+            strings::LIBRDKAFKA,
         ),
-        series("librdkafka, 1 in flight", &LIBRDKAFKA, &[], 1.0, words::LIBRDKAFKA),
-        series("Java, 1 in flight", &LIBRDKAFKA, &[(lab_setting::AHEAD.key, "0")], 0.0, words::DOCUMENTED),
-        series("librdkafka, idempotent", &LIBRDKAFKA_IDEMPOTENT, &[], 0.0, words::LIBRDKAFKA),
+        series("librdkafka, 1 in flight", &LIBRDKAFKA, &[], 1.0, strings::LIBRDKAFKA),
+        series("Java, 1 in flight", &LIBRDKAFKA, &[(lab_setting::AHEAD.key, "0")], 0.0, strings::DOCUMENTED),
+        series("librdkafka, idempotent", &LIBRDKAFKA_IDEMPOTENT, &[], 0.0, strings::LIBRDKAFKA),
     ])
 });
 

@@ -1,4 +1,4 @@
-//! Counts how far the consumer group got in a run, and how much of its work it repeated.
+//! Counts the records that the consumer group processed in a run, and those that it processed more than once.
 
 use faultscope_core::collections::PersistentSet;
 use faultscope_framework::lab::impact::{ImpactCount, ImpactMeter};

@@ -1,8 +1,8 @@
 //! The message queue lab: a replicated log with producers and a consumer group.
 //!
-//! Most variants run [`faultscope_protocol::queue`], and each flawed one changes a single setting or rule
-//! seen in real deployments. The variants in `jobs` are work queues, which deliver each message to one
-//! worker. `record_tracker` tracks acknowledged and committed records from outside the nodes.
+//! Most variants run [`faultscope_protocol::queue`], and each flawed one changes a single setting or rule seen
+//! in real deployments. The variants in `work_queue` are work queues, which deliver each message to one worker.
+//! `record_tracker` tracks acknowledged and committed records from outside the nodes.
 
 mod diagram;
 mod diagram_history;

@@ -84,7 +84,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     all
 }
 
-/// Combines observations, preferring a violation or witness over held over not applicable.
+/// Returns the most severe observation: a violation or witness, then `Held`, then `NotApplicable`.
 fn most_severe(observations: impl Iterator<Item = Observation>) -> Observation {
     observations.fold(Observation::NotApplicable, |worst, observation| match (&worst, &observation) {
         (Observation::Violated(_) | Observation::Witnessed(_), _) | (_, Observation::NotApplicable) => worst,
@@ -273,20 +273,20 @@ fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> 
     }))
 }
 
-/// The number of rejected commits, without a new record in between, that shows a livelock. A fault or a
+/// The number of rejected commits, without a new record in between, that indicates a livelock. A fault or a
 /// rebalance costs each consumer at most one.
 const LIVELOCK_REJECTIONS: u32 = 5;
 
-/// The group's progress in each partition, and the number of failed commits since then.
+/// The group's progress in each partition, and the number of commits rejected since it last advanced.
 #[derive(Clone, Default, Hash)]
 struct ProgressMonitor {
     next: VecMap<TopicPartition, u64>,
     rejections: u32,
-    /// The last intervention at the time of the last rejection.
+    /// The time of the last intervention as of the latest rejection, in microseconds.
     intervention_us: u64,
 }
 
-/// Checks that the group does not process the same records over and over because its commits are rejected.
+/// Checks that the group does not process the same records indefinitely because its commits are rejected.
 fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_>) -> Observation {
     let was_stuck = monitor.rejections >= LIVELOCK_REJECTIONS;
     match step.delivered() {

@@ -172,7 +172,7 @@ pub(super) fn group_position(world: World<'_>, partition: TopicPartition) -> Opt
         Some((consumer.epoch, node.id, next))
     });
     if let Some((_, id, next)) = readers.max() {
-        // The maximum stands for "latest" until the first fetch resolves it.
+        // `u64::MAX` stands for "latest" until the first fetch resolves it.
         return (next < u64::MAX).then_some((Some(id), next));
     }
     let has_group = world.clients().any(|node| !params.is_producer(node.id));

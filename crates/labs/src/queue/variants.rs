@@ -316,7 +316,7 @@ fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     })
 }
 
-/// More than one, so that several records can be in flight.
+/// The number of records per workload command. It exceeds one so that several records can be in flight.
 const RECORDS_PER_SEND: u32 = 2;
 
 /// Generates the workload: producers send and consumers poll. Every fourth transaction is aborted.

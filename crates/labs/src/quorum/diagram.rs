@@ -153,7 +153,7 @@ fn draw_quorum(
     let bounds =
         if is_write { row.take_left(font.width_of(label)) } else { row.take_right(font.width_of(label)) };
     let mut widgets = diagram.widgets(None);
-    // The plate hides the links that pass behind the label.
+    // An opaque background hides the links that pass behind the label.
     widgets.pen().rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
     widgets.text(
         bounds,
@@ -216,7 +216,7 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
             );
         }
         let (named, compact) = (format!("k{key} = {}", chip.label), format!("k{key}={}", chip.label));
-        // The key matters only if there are several.
+        // If space is short, keep the key only if there are several keys.
         let label = match () {
             () if font::TITLE.width_of(&named) <= cell.width => &named,
             () if has_keys && font::CAPTION.width_of(&compact) <= cell.width => &compact,
@@ -248,7 +248,7 @@ fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     }
 }
 
-/// Returns a message's presentation. A write's version query and routine anti-entropy are quiet.
+/// Styles a message. A write's version query and routine anti-entropy are drawn as background traffic.
 pub(super) fn message_style(
     world: World<'_>,
     (from, to): (NodeId, NodeId),

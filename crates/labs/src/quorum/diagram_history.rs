@@ -127,7 +127,8 @@ impl QuorumHistory {
 }
 
 impl LatestOperation {
-    /// Follows the client's operation through a step, and returns whether a response counted towards it.
+    /// Updates the operation from a step, and returns whether the step delivered a response that counts
+    /// towards it.
     fn record_response(&mut self, call: Option<&Operation>, step: Step<'_>) -> bool {
         let operation = &mut self.operation;
         let has_grown = match (step.delivered(), step.from) {

@@ -14,11 +14,11 @@ use super::Step;
 use super::strings::setting as lab_setting;
 use super::variants::STRICT;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/quorum/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// The paper's results for N = 3, R = W = 1 and a 1 ms mean latency for messages other than writes, as (mean
 /// write latency in µs, time since the write in µs, fraction of fresh reads).
@@ -29,7 +29,7 @@ const READ_DELAYS: [u64; 6] = [0, 1, 2, 4, 8, 13];
 /// A timeout long enough that no client retries or fails.
 const NEVER_US: u64 = 10_000_000;
 
-/// The probability of a stale read, by time since the write.
+/// Measures the probability of a stale read, by time since the write.
 pub(super) static STALENESS: Experiment =
     experiment::QUORUM_STALENESS.build(2_000, settings, staleness_series);
 
@@ -53,7 +53,7 @@ fn staleness_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTe
     ]
     .map(|key| settings.number(key));
     if read_quorum.max(write_quorum) > replicas {
-        return Err(words::TOO_FEW_REPLICAS);
+        return Err(strings::TOO_FEW_REPLICAS);
     }
     let means = if writes_us == 0 { vec![250, 10_000] } else { vec![writes_us] };
     let is_published = (replicas, read_quorum, write_quorum, others_us) == (3, 1, 1, 1_000);
@@ -62,7 +62,7 @@ fn staleness_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTe
             .iter()
             .find(|published| is_published && (published.0, published.1) == (mean_us, after_us));
         let reference =
-            reference.map(|published| ReferenceValue { value: 1.0 - published.2, source: words::PAPER });
+            reference.map(|published| ReferenceValue { value: 1.0 - published.2, source: strings::PAPER });
         let scenario = WriteThenRead { replicas, read_quorum, write_quorum, mean_us, others_us };
         TrialSeries {
             name: format!("W̄ = {} ms, t = {} ms", to_ms(mean_us), to_ms(after_us)),

@@ -206,7 +206,7 @@ struct DivergentKeys {
     since_us: VecMap<u8, u64>,
     /// A digest of the latest value on which each key's replicas agreed while a hint was outstanding.
     agreed: VecMap<u8, u64>,
-    /// Whether the last observation was an obligation.
+    /// Whether the last applicable observation was `Pending` or `Progress`.
     is_pending: bool,
 }
 
@@ -247,7 +247,7 @@ fn converges(monitor: &mut DivergentKeys, world: World<'_>, step: Step<'_>) -> O
     let is_late = |since_us: &u64| step.at_us.saturating_sub(*since_us) > monitor.timeout_us;
     let observation = match monitor.since_us.values().any(is_late) {
         true => Observation::Pending,
-        // A write that has only just left a hint is not overdue, however long ago the last fault was.
+        // A hint that was only just stored is not overdue, however long ago the last fault was.
         false if !monitor.since_us.is_empty() && is_idle() => match monitor.is_pending {
             true => Observation::Pending,
             false => Observation::Progress,

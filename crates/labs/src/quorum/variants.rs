@@ -254,7 +254,7 @@ impl LabModel for QuorumModel {
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let client = |number| world.node(NodeId::client(number)).map(|node| node.id);
-        // A value above every stored one tells the new write apart.
+        // A value above every stored one makes the new write distinguishable.
         let stored = world.servers().filter_map(|node| state::storage(node)?.0.get(&1)).flatten();
         let highest = stored.flat_map(|record| &record.items).max().map_or(0, |&item| u64::from(item));
         let sizes = 1..=settings.number(setting::REPLICAS);

@@ -90,7 +90,7 @@ struct FrameInputs<'a> {
 }
 
 impl FrameInputs<'_> {
-    /// Draws a server with its role, votes and log beside it. The log is the last to be dropped.
+    /// Draws a server with its role, votes and log beside it. If space is short, the log takes priority.
     fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
         let style = self.server_style(diagram, node, slot.disc);
         diagram.node(node.id, slot.disc, &style);
@@ -129,7 +129,7 @@ impl FrameInputs<'_> {
         for (node, slot) in self.world.servers().zip(&slots) {
             let disc = slot.disc.inset(1.0, 1.0);
             let mut style = self.server_style(diagram, node, disc);
-            // Short titles stay clear of the messages. A leader's votes stand in for its tally.
+            // Short titles stay clear of the messages. A leader shows its vote count instead of a tally.
             if style.status_tint != Tint::Danger {
                 let votes = |server: &Server| {
                     format!("{}/{} ✓", server.votes_granted.len(), server.config.voters().len())
@@ -165,8 +165,9 @@ impl FrameInputs<'_> {
         }
     }
 
-    /// Draws as many as fit of the facts that the discs have no space for: violations, commit indices and votes
-    /// from the highest term down, leases and, if `has_requests` is set, the clients' requests.
+    /// Draws one line of notes for the table layout, omitting those that do not fit. Violations come first,
+    /// then the status of leaders and candidates by descending term, then leases and requests. The clients'
+    /// requests are included only if `has_requests` is set.
     fn draw_notes(&self, diagram: &mut Diagram<'_>, mut line: Rect, has_requests: bool) {
         let notes = self.world.nodes().filter_map(|node| Some((node.id, self.note(diagram, node)?)));
         let (mut facts, others): (Vec<_>, Vec<_>) =
@@ -216,7 +217,7 @@ impl FrameInputs<'_> {
         style
     }
 
-    /// Returns a server's zone, as in `z1 · `, or nothing if there is only one zone.
+    /// Returns a server's zone, as in `z1 · `, or an empty string if there is only one zone.
     fn zone_prefix(&self, node: Node<'_>) -> String {
         let has_zones = self.world.servers().any(|server| server.zone > 0);
         if has_zones { format!("z{} · ", node.zone + 1) } else { String::new() }
@@ -232,9 +233,9 @@ impl FrameInputs<'_> {
 
     /// Draws the votes that a server has won, with one tally for each configuration that must agree.
     fn draw_votes(&self, diagram: &mut Diagram<'_>, id: NodeId, server: &Server, row: Rect, caption: Rect) {
-        let rival = self.world.node(id).and_then(|node| self.other_leader_in_term(diagram, node));
+        let other_leader = self.world.node(id).and_then(|node| self.other_leader_in_term(diagram, node));
         let vote = |voter: NodeId| {
-            let is_double = rival.is_some_and(|rival| rival.votes_granted.contains(&voter));
+            let is_double = other_leader.is_some_and(|other| other.votes_granted.contains(&voter));
             let state = if is_double { VoteState::No } else { VoteState::Yes };
             Vote { label: voter.to_string(), state, tint: Tint::Epoch(server.current_term) }
         };
@@ -259,7 +260,7 @@ impl FrameInputs<'_> {
         }
     }
 
-    /// Returns the most important further fact about a node: a violation, a request or a lease.
+    /// Returns the text and colour of a node's annotation: a violation if any, otherwise its lease and request.
     fn note(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<(String, ColorToken)> {
         let lang = diagram.lang();
         if let Some(commit) = self.logs.lost_commit(node) {
@@ -313,7 +314,7 @@ impl FrameInputs<'_> {
         }
     }
 
-    /// Names the timer arc of the bottom left server, until the first entry is committed.
+    /// Labels the timer arc of the bottom left server, until the first entry is committed.
     fn label_timer(&self, diagram: &mut Diagram<'_>, slots: &[CircleSlot]) {
         let Some((node, slot)) = self.world.servers().zip(slots).nth(slots.len().div_ceil(2)) else { return };
         let text = diagram.localize(strings::ELECTION_TIMEOUT);

@@ -30,7 +30,7 @@ pub(super) struct LatestCommand {
     pub(super) replied_us: Option<u64>,
 }
 
-/// The facts that a crash would otherwise erase from the diagram.
+/// The commits, roles and requests that the diagram still shows after a node crashes.
 #[derive(Clone, Default)]
 pub(super) struct RaftHistory {
     /// The most recently committed entries, in index order.

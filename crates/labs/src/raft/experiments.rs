@@ -26,7 +26,7 @@ const TRIAL_LIMIT_US: u64 = 20_000_000;
 /// The trial limit as a multiple of the maximum election timeout.
 const TRIAL_LIMIT_TIMEOUTS: u64 = 20;
 
-/// Figure 16: the time from a leader's crash until all other servers follow a new one.
+/// Measures the time from a leader's crash until all other servers follow a new one (Figure 16).
 pub(super) static DOWNTIME: Experiment =
     experiment::RAFT_DOWNTIME.build(1_000, downtime_settings, downtime_series);
 
@@ -134,7 +134,7 @@ fn format_range((low, high): (u64, u64)) -> String {
     format!("{low}-{high}")
 }
 
-/// Chapter 9 of the dissertation: the time to elect the first leader over a wide-area network.
+/// Measures the time to elect the first leader over a wide-area network (dissertation, chapter 9).
 pub(super) static WAN: Experiment = experiment::RAFT_WAN.build(
     10_000,
     || vec![servers_setting(), timeouts_setting((300_000, 600_000)), latency_setting((30_000, 40_000))],
@@ -168,7 +168,7 @@ fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     Ok((0..=(servers - 1) / 2).map(series).collect())
 }
 
-/// The split vote rate, compared with the dissertation's formula.
+/// Measures the split vote rate and compares it with the dissertation's formula.
 pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
     5_000,
     || {

@@ -45,7 +45,8 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     state_with(node, log_json)
 }
 
-/// Returns a part of [`state`] that includes `key`. Formatting the log takes time in proportion to the run's length.
+/// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting
+/// it takes time in proportion to the run's length.
 pub(super) fn partial_state(node: Node<'_>, key: &str) -> Map<String, Value> {
     let value = match (node.machine().and_then(Raft::as_server), key) {
         (_, "log") => return state(node),

@@ -333,8 +333,8 @@ fn leader_completeness(state: &mut CommittedEntries, world: World<'_>, step: Ste
     };
     if *state.leader_terms.get_or_default(id) != server.current_term {
         *state.leader_terms.get_or_default(id) = server.current_term;
-        if let Some(signal) = missing_entry(state, id, server) {
-            return signal;
+        if let Some(violation) = missing_entry(state, id, server) {
+            return violation;
         }
     }
     for index in state.ranges.last().map_or(1, |range| range.last + 1)..=server.commit_index {
@@ -409,7 +409,7 @@ fn state_machine_safety(state: &mut AppliedEntries, world: World<'_>, step: Step
 struct LeaderLiveness {
     summaries: ByServer<Option<ServerSummary>>,
     has_leader: Option<bool>,
-    /// The time since which there has been no leader.
+    /// The start of the current leaderless period, in microseconds.
     leaderless_since_us: Option<u64>,
 }
 

@@ -297,7 +297,7 @@ fn clients_fail_over_to_majority_partition() {
     }
 }
 
-/// Uses only the exported states as an oracle. Servers never disagree on a committed entry, and a commit
+/// Checks, from the exported states alone, that servers never disagree on a committed entry, and a commit
 /// index never decreases without a restart, even during compaction or snapshot installation.
 #[test]
 fn exported_states_never_revert_committed_entries() {

@@ -424,7 +424,7 @@ impl LabModel for RaftModel {
         node_appearance::partial_state(node, key)
     }
 
-    /// Offers the membership changes that an operator could ask of a leader at any moment.
+    /// Returns the membership changes that can be injected at a leader, as an operator might request them.
     fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {
         let members = match node.machine() {
             Some(Raft::Server(server))

@@ -39,7 +39,7 @@ pub(super) fn draw(world: World<'_>, history: &Timelines, diagram: &mut Diagram<
             world.clients().len(),
             4.0,
         );
-        let style = NodeStyle { has_rim: false, ..diagram.node_style(node.id, NodeShape::Disc) };
+        let style = NodeStyle { reserves_timer_arc: false, ..diagram.node_style(node.id, NodeShape::Disc) };
         let has_caption = cell.width >= 100.0;
         let disc = if has_caption { cell.take_left(cell.height) } else { cell };
         diagram.node(node.id, disc, &NodeStyle { icon: style.icon.filter(|_| has_caption), ..style.clone() });
@@ -118,7 +118,7 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     widgets.value(inside, &dollars(balance), 28.0, Anchor::Middle, ColorToken::Ink);
 }
 
-/// Returns whether the branch has recently been the first to roll back an acknowledged request.
+/// Returns whether this branch recently caused the `answers-kept` violation by undoing an acknowledged request.
 fn has_just_lost_request(diagram: &Diagram<'_>, node: Node<'_>) -> bool {
     diagram.violation("answers-kept").is_some_and(|(at_us, evidence)| {
         diagram.now_us() < at_us + VIOLATION_MARK_US && evidence.contains(&("node", node.id.to_string()))

@@ -22,7 +22,7 @@ const FAULT_WIDTH: u64 = 18;
 /// The number of checkpoints, and of transfers, that are kept.
 const MAX_MARKS: usize = 72;
 
-/// The fate of a checkpoint.
+/// The lifecycle state of a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CheckpointState {
     Tentative,
@@ -92,7 +92,7 @@ struct Timeline {
     incarnation: u32,
 }
 
-/// The history behind the diagram.
+/// The recent checkpoints, transfers and faults of all branches, with their timeline positions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Timelines {
     pub(super) checkpoints: Vec<CheckpointMark>,

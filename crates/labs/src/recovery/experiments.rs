@@ -15,11 +15,11 @@ use super::Step;
 use super::strings::setting as lab_setting;
 use super::variants::COORDINATED;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/recovery/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// The checkpoint intervals compared.
 const INTERVALS_US: [u64; 3] = [100_000, 200_000, 400_000];
@@ -47,7 +47,7 @@ fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
         statistics: vec![ReportedStatistic::with_reference(
             Statistic::Mean,
             expected_us as f64,
-            words::FORMULA,
+            strings::FORMULA,
         )],
         trial: Box::new(move |seed| latency_trial(seed, method, interval_us, latency_us, disk_us)),
     };
@@ -116,7 +116,7 @@ fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
             statistics: vec![ReportedStatistic::with_reference(
                 Statistic::Mean,
                 cost / interval + interval / (2.0 * mtbf),
-                words::YOUNG,
+                strings::YOUNG,
             )],
             trial: Box::new(move |seed| wasted_fraction(seed, interval_us, cost_us, mtbf_us)),
         }

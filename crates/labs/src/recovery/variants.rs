@@ -45,10 +45,10 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
 
 const CLAIMS: &[&str] = &["cut-consistent", "money-conserved", "no-orphan", "permanent-kept", "answers-kept"];
 
-/// One crash orphans messages that other branches have received.
+/// Counterexample: one crash orphans messages that other branches have received.
 pub(super) const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1;@1600000restart.n1";
 
-/// n1 rolls back its transfers, but the receivers keep the money.
+/// Counterexample: n1 rolls back its transfers, but the receivers keep the money.
 pub(super) const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
 
 pub(super) const COORDINATED: VariantRow<RecoveryModel> = VariantRow {

@@ -44,7 +44,7 @@ pub(super) fn draw(world: World<'_>, history: &ReplicationHistory, diagram: &mut
     draw_servers(world, history, diagram, area);
 }
 
-/// The facts that all lanes share.
+/// The state and layout parameters that all server lanes share.
 struct LaneContext<'a> {
     history: &'a ReplicationHistory,
     /// The most recently promoted primary and its log.
@@ -144,7 +144,7 @@ fn draw_server(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     if rect.height >= 90.0 {
         diagram.node(node.id, rect, &NodeStyle { status, ..style });
     } else {
-        // A low node is a box, which has room for the epoch only below its name.
+        // A short node is drawn as a box, which has room for the epoch only below its name.
         let mut rect = rect.centered(rect.width, 46.0);
         diagram.node(node.id, rect, &style);
         rect.take_top(if rect.height >= 42.0 { 24.0 } else { rect.height });
@@ -227,7 +227,8 @@ fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, 
     }
 }
 
-/// Returns the LSN and label of a log's bar: the last acknowledged write on a primary, or else the last applied.
+/// Returns the LSN and label of a log's position marker: the last acknowledged write on a primary, or the
+/// last applied record on a standby.
 fn position_label(
     node: Node<'_>,
     server: &Server,

@@ -37,7 +37,7 @@ impl ReplicationHistory {
         kept.map_or(0, |(lsn, _)| *lsn).max(lost.map_or(0, |(lsn, _)| lsn))
     }
 
-    /// Moves the writes from index `first` on that the primary lacks to the lost ones.
+    /// Moves each write in `acknowledged[first..]` that the primary lacks to `lost`.
     fn find_losses(&mut self, world: World<'_>, first: usize) {
         let Some(log) = self.primary.and_then(|(_, id)| state::stored_log(world.node(id)?)) else { return };
         let is_lost =

@@ -17,14 +17,14 @@ use super::state::{self, as_server};
 use super::strings::setting as lab_setting;
 use super::variants::ASYNC;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/replication/experiments.rs"));
 }
 
 pub(super) use products::{
     LOST_AT_PROMOTION, PLANNED_HANDOVER, PRODUCTS, READ_AFTER_COMMIT, SEMI_SYNC_WITHOUT_REPLICA,
 };
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
 /// The time of the baseline measurement, which excludes constant in-flight lag from the growth.
@@ -40,7 +40,7 @@ fn overrides(pairs: &[(&'static str, &str)]) -> Pairs {
     pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
 }
 
-/// The growth in lag of a standby that applies writes more slowly than they arrive.
+/// Measures the growth in lag of a standby that applies writes more slowly than they arrive.
 pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     5,
     || vec![setting::APPLY_US.micros(100_000).within(1_000..=10_000_000)],
@@ -70,7 +70,7 @@ fn lag_series(apply_us: u64, seconds: u64) -> TrialSeries {
     TrialSeries {
         name: format!("t = {seconds} s"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(lag, words::FORMULA),
+        statistics: mean_with_reference(lag, strings::FORMULA),
         trial: Box::new(move |seed| {
             let mut run = lag_run(apply_us, seed);
             let mut lag_at = |at_us: u64| {

@@ -293,7 +293,7 @@ impl LabModel for ReplicationModel {
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let primary = state::primary(world).map(|node| node.id);
         let client = world.clients().next().map(|node| node.id);
-        // The first client stays with the primary, so that its writes show what the partition costs.
+        // The first client stays with the primary, so that its writes show the partition's effect.
         let side = primary.map_or_else(Vec::new, |primary| [primary].into_iter().chain(client).collect());
         vec![
             Control::command(strings::WRITE_BUTTON, &world, client, command_name::WRITE),

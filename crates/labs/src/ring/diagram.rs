@@ -50,8 +50,8 @@ pub(super) fn draw(world: World<'_>, history: &RingHistory, diagram: &mut Diagra
     hash_ring::draw(&cluster, diagram, area);
 }
 
-/// Shows keys in the colour of the server that they are for. Membership messages and acknowledgements are
-/// background traffic.
+/// Styles a message, with its key in the colour of the server involved. Membership messages and
+/// acknowledgements are background traffic.
 pub(super) fn message_style(
     world: World<'_>,
     (from, to): (NodeId, NodeId),

@@ -11,12 +11,12 @@ use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/ring/experiments.rs"));
 }
 
 pub(super) use proxies::{CONFIGURATION, NUMBERED_KEYS, PRODUCTS};
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 /// The variation in ring shares, by number of virtual nodes.
 pub(super) static BALANCE: Experiment =
@@ -32,7 +32,8 @@ fn balance_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let nodes = settings.number(setting::NODES);
     let series = |virtual_nodes: u32| {
         let (n, v) = (nodes as f64, f64::from(virtual_nodes));
-        let reference = ReferenceValue { value: ((n - 1.0) / (n * v + 1.0)).sqrt(), source: words::FORMULA };
+        let reference =
+            ReferenceValue { value: ((n - 1.0) / (n * v + 1.0)).sqrt(), source: strings::FORMULA };
         TrialSeries {
             name: format!("v = {virtual_nodes}"),
             measure: SampleUnit::Fraction,
@@ -71,7 +72,7 @@ fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText>
         // A binary search plus one final comparison.
         let reference = ReferenceValue {
             value: f64::from(points.next_power_of_two().ilog2() + 1),
-            source: words::FORMULA,
+            source: strings::FORMULA,
         };
         let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
         let placement = Placement::new(scheme, node_names(0, nodes));
@@ -99,7 +100,7 @@ fn movement_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     let (nodes, keys) = (settings.number(setting::NODES), settings.number(setting::KEYS));
     let series = |algorithm: Algorithm| {
         let value = expected_moved_fraction(algorithm, nodes, keys);
-        let reference = ReferenceValue { value, source: words::FORMULA };
+        let reference = ReferenceValue { value, source: strings::FORMULA };
         TrialSeries {
             name: algorithm.name().to_owned(),
             measure: SampleUnit::Fraction,

@@ -31,7 +31,7 @@ pub(super) struct RingHistory {
 impl History<Ring> for RingHistory {
     fn record(&mut self, world: World<'_>, step: Step<'_>) {
         match step.command() {
-            // Preloaded values and the workload's counter are smaller.
+            // Treat large values as manual writes, since preloaded and workload values are normally smaller.
             Some(&Command::Put { key, value }) if value >= u64::from(Params::MAX_KEYS) => {
                 self.written_key = Some(key);
             }
@@ -69,7 +69,7 @@ impl KeyOwners {
 
 /// The owners of all preloaded keys under one placement algorithm.
 pub(super) struct KeyTable {
-    /// The keys, grouped by `(after, before)` so that equal dots are drawn together.
+    /// The keys, grouped by `(after, before)` so that dots of the same style are drawn together.
     pub(super) keys: Vec<KeyOwners>,
     /// The number of keys for each pair `(before, after)` of owners.
     pub(super) counts: VecMap<(NodeId, NodeId), u64>,
@@ -109,7 +109,7 @@ pub(super) struct ArcOwners {
     pub(super) after: NodeId,
 }
 
-/// The tables of one view. Without a pending change, owners are the same before and after.
+/// The key and arc ownership tables of one view. Without a pending change, owners are the same before and after.
 pub(super) struct Ownership {
     pub(super) view: Arc<View>,
     keys: OnceLock<KeyTable>,

@@ -55,7 +55,7 @@ struct LatestView {
 }
 
 impl LatestView {
-    /// Reads the disk of the node that stepped. If it has a newer view, returns the previous one.
+    /// Adopts the durable view of the node that took `step` if it is newer, and returns the view that it replaces.
     fn update(&mut self, world: World<'_>, step: Step<'_>) -> Option<Option<Arc<View>>> {
         let found = &durable_store(step.node.and_then(|id| world.node(id))?)?.view;
         let is_newer = self.view.as_ref().is_none_or(|view| view.version() < found.version());
@@ -203,7 +203,7 @@ fn format_version(stamp: Version) -> String {
     }
 }
 
-/// Tracks whether every key is stored where the newest view places it.
+/// A monitor of whether every key is stored where the newest view places it.
 #[derive(Clone, Default, Hash)]
 struct PlacementMonitor {
     latest: LatestView,

@@ -35,7 +35,7 @@ const MAX_SERVERS: usize = 12;
 /// The number of keys that the workload writes, kept small to bound the monitors' state.
 const WRITTEN_KEYS: u32 = 64;
 
-/// The word limit of a key to look up.
+/// The maximum number of words in the lookup field.
 const MAX_LOOKUP_WORDS: u64 = 12;
 
 pub(super) struct RingModel {
@@ -59,7 +59,7 @@ const VIOLATED_CLAIMS: &[&str] = &["one-owner", "only-what-must", "no-miss"];
 /// Counterexample: the second server is removed from the list.
 const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after_us=0;@200000do.n2.leave";
 
-/// Schedules the leave before the join, after which the leaving server would no longer be last.
+/// A preset that schedules the leave before the join, so that the leaving server is still the last one.
 const LAST_LEAVES_FIRST: &[(&str, &str)] =
     &[(setting::JOIN_AFTER_US.key, "4000000"), (setting::LEAVE_AFTER_US.key, "400000")];
 

@@ -113,7 +113,7 @@ fn is_rolling_back(world: World<'_>, record: &OrderRecord) -> bool {
     }
 }
 
-/// Describes an order as the order service knows it, for a header that is `width` pixels wide.
+/// Returns the text and colour of an order's status, for a header that is `width` pixels wide.
 fn order_state(
     world: World<'_>,
     params: &Params,

@@ -28,12 +28,13 @@ pub(super) struct OrderRecord {
     has_violated: bool,
 }
 
-/// The history behind the diagram.
+/// The recent orders, and which of them the diagram shows.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OrderHistory {
     /// The latest orders, oldest first.
     records: Vec<OrderRecord>,
-    /// The order shown. It keeps the focus until it has ended and another begins, or another goes wrong.
+    /// The order shown. It keeps the focus until it has ended and another begins, or until another causes a
+    /// violation.
     focus: Option<Order>,
 }
 

@@ -11,11 +11,11 @@ use faultscope_sim::{Action, StepKind};
 use super::strings::setting as lab_setting;
 use super::variants;
 
-mod words {
+mod strings {
     include!(concat!(env!("OUT_DIR"), "/saga/experiments.rs"));
 }
 
-use words::{experiment, setting};
+use strings::{experiment, setting};
 
 const DELAY_US: u64 = 10_000;
 
@@ -33,7 +33,7 @@ pub(super) static LATENCY: Experiment = experiment::SAGA_LATENCY.build(
 );
 
 fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
-    let reference = ReferenceValue { value: (delays * DELAY_US) as f64, source: words::BY_HAND };
+    let reference = ReferenceValue { value: (delays * DELAY_US) as f64, source: strings::BY_HAND };
     TrialSeries {
         name: format!("n = {}, {id}", sellers + 1),
         measure: SampleUnit::Time,

@@ -77,7 +77,7 @@ fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Obser
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for (node, service) in state::services(world) {
         if let Some(&order) = service.holds.iter().find(|&&order| !state::is_open(world, order)) {
             let amount = node.params().map_or(0, |params: &Params| params.amount(order, node.id).abs());
@@ -86,10 +86,10 @@ fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Obser
             return Observation::Violated(evidence.into());
         }
         if !service.holds.is_empty() {
-            signal = Observation::Held;
+            observation = Observation::Held;
         }
     }
-    signal
+    observation
 }
 
 /// Monitor state listing open orders and the time each was first seen.
@@ -139,7 +139,7 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<
     Observation::NotApplicable
 }
 
-/// Detects a client being told of success while its order is still in progress.
+/// Detects when an order is reported to its client as successful while it is still in progress.
 fn soft_state((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
     let Some(orders) = state::order_service(world) else { return Observation::NotApplicable };
     let is_acknowledged = |order: &&Order| {

@@ -72,7 +72,7 @@ fn monitors_agree_with_balance_oracle() {
             let report = trial.evaluate();
             let text = report.run.to_string();
             let mut found = BTreeSet::new();
-            observe(&text, 8_000_000, |moment, _| found.extend(find_inconsistency(&moment.world)));
+            observe(&text, 8_000_000, |state, _| found.extend(find_inconsistency(&state.world)));
             let violated: BTreeSet<&str> = report.violations().map(|result| result.id).collect();
             let has = |ids: &[&str]| ids.iter().any(|id| violated.contains(id));
             assert_eq!(found.contains("holds"), has(&["no-hold-left"]), "{text}: {found:?}, {violated:?}");
@@ -138,7 +138,8 @@ fn order_with_nothing_to_compensate_ends_after_orchestrator_crash() {
     }
 }
 
-/// The crash comes just after the airline was asked, and the payment service misses the resumed order.
+/// The orchestrator crashes just after its request to the airline, and the payment service is down when the
+/// order resumes.
 #[test]
 fn step_that_times_out_after_recovery_rolls_back_every_requested_step() {
     let text = "saga:orchestrated;r1;s1;clients=1;orders=0;step_timeout_us=80000;latency_us=10000-10000;\

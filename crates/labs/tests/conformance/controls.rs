@@ -1,4 +1,4 @@
-//! Tests of what a newcomer meets first: the opening scenario, the direct controls and the core lessons.
+//! Tests of each lab's opening scenario, direct controls and core lessons.
 
 use std::mem::discriminant;
 
@@ -50,7 +50,7 @@ fn check_control(session: &Session, control: &Control) -> bool {
             assert_eq!(reopened.world().fingerprint(), copy.world().fingerprint(), "{control:?}");
             copy.undo();
             assert!(!copy.can_undo() && copy.run().actions() == session.run().actions(), "{control:?}");
-            // An invalid action cancels those before it.
+            // A batch is atomic: an invalid action also rolls back those before it.
             let invalid = [&actions[..], &[Action::Restart(NodeId::server(999))]].concat();
             assert!(copy.apply_actions(&invalid).is_err() && !copy.can_undo(), "{control:?}");
             assert_eq!(copy.run().actions(), session.run().actions(), "{control:?}");

@@ -19,7 +19,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_causes_are_necessary_and_minimal),
     once!(event_that_only_shifts_the_violation_is_no_cause),
     once!(deciding_setting_is_named_beside_the_fault),
-    once!(cure_has_the_rule_and_tolerates_the_faults),
+    once!(suggested_variant_has_the_rule_and_tolerates_the_faults),
 ];
 
 /// Returns the edit and English description of every factor in the explanation of a run.
@@ -34,7 +34,7 @@ fn factors(spec: &str, id: &str) -> Vec<(CounterfactualEdit, String)> {
     causes.iter().flat_map(describe).collect()
 }
 
-/// Without a consumer's join at 10 ms, the same write is lost 0.5 ms later.
+/// Without a consumer's join at 10 ms, the same write is lost 0.5 ms later, so the join is not a cause.
 fn event_that_only_shifts_the_violation_is_no_cause() {
     let factors = factors("queue:acks-1;r1;s11;@900000cut.n2_n4_c1_c2.n1_n3", "committed-kept");
     assert!(
@@ -54,8 +54,8 @@ fn deciding_setting_is_named_beside_the_fault() {
     assert!(factors.iter().any(|(_, text)| text.starts_with("n2 crashes")), "{factors:#?}");
 }
 
-fn cure_has_the_rule_and_tolerates_the_faults() {
-    let cure = |spec, id| {
+fn suggested_variant_has_the_rule_and_tolerates_the_faults() {
+    let suggestion = |spec, id| {
         factors(spec, id).into_iter().find_map(|(change, text)| match change {
             CounterfactualEdit::SwitchVariant(variant) => Some((variant, text.contains("has the rule"))),
             _ => None,
@@ -63,11 +63,12 @@ fn cure_has_the_rule_and_tolerates_the_faults() {
     };
     // The orchestrated saga survives this run too, and has the same settings, but it has no outbox.
     assert_eq!(
-        cure("saga:dual-write;r1;s1;@500000cut.n3;@700000heal", "order-ends"),
+        suggestion("saga:dual-write;r1;s1;@500000cut.n3;@700000heal", "order-ends"),
         Some(("choreographed", true))
     );
     // The ring assumes that no node crashes, and no correct variant draws random numbers.
-    let restart = cure("election:unique-max;r1;s7;@400000crash.n2;@400001restart.n2", "one-leader-an-epoch");
+    let restart =
+        suggestion("election:unique-max;r1;s7;@400000crash.n2;@400001restart.n2", "one-leader-an-epoch");
     assert!(restart.is_some_and(|(variant, has_rule)| variant != "ring" && !has_rule), "{restart:?}");
 }
 

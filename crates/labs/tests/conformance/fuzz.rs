@@ -24,7 +24,7 @@ pub(super) const CHECKS: &[Check] = &[
 
 /// The maximum number of steps that opening a link may simulate before it yields to the page.
 const OPEN_STEP_BUDGET: u64 = 20_000;
-/// The number of valid mutated run specs per one that is opened.
+/// The sampling interval: one in this many valid mutated run specs is opened.
 const OPEN_INTERVAL: u64 = 20;
 
 /// Returns two run specs per variant: one with every action verb and one with random faults.

@@ -35,7 +35,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(event_log_matches_snapshot),
 ];
 
-/// The simulated duration of each run.
+/// The virtual duration of each run, in microseconds.
 const UNTIL_US: u64 = 3_000_000;
 const MAX_STEPS: u64 = 4_000;
 const SEEDS: [u64; 3] = [1, 2, 3];

@@ -70,7 +70,7 @@ fn diagrams_are_legible(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// The diagrams of a 346-pixel embed, a 700-pixel embed without and with a lesson, and a phone in landscape.
+/// Diagram sizes in a 346-pixel embed, a 700-pixel embed without and with a lesson, and a phone in landscape.
 const SMALL_SIZES: [(f64, f64); 5] =
     [(346.0, 351.0), (636.0, 424.0), (462.0, 587.0), (367.0, 342.0), (431.0, 342.0)];
 
@@ -105,7 +105,7 @@ fn small_diagrams_keep_each_nodes_data(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// The sizes of a narrow embed, a low one, a wide one and a phone.
+/// Diagram sizes in a narrow embed, a short one, a wide one and a phone.
 const EMBED_SIZES: [(f64, f64); 4] = [(346.0, 400.0), (420.0, 300.0), (700.0, 400.0), (390.0, 480.0)];
 /// A size at which diagrams show all their data.
 const FULL_SIZE: (f64, f64) = (1_000.0, 600.0);
@@ -121,7 +121,7 @@ fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(Hit
     texts.collect()
 }
 
-/// No text keeps its caption and loses its value to an ellipsis, as "φ =…" would.
+/// Truncation never keeps a caption while cutting off its value, as in "φ =…".
 fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
     let has_value = |text: &str| text.contains(|ch: char| ch.is_ascii_digit() || ch == '✓');
     let mut problems = BTreeMap::new();
@@ -154,8 +154,8 @@ fn small_diagrams_never_cut_off_a_value(lab: &'static Lab) {
     assert!(problems.is_empty(), "{problems:#?}");
 }
 
-/// A run, a time in microseconds, the part that identifies a value's text in the full diagram, and the parts of
-/// which one identifies it in a small diagram.
+/// Values that must be shown at every size. Each entry has a run spec, a time in microseconds, a substring that
+/// identifies the value's text in the full diagram, and the alternative substrings for a small diagram.
 const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
     ("detector:phi;r1;s1", 1_500_000, "φ =", &["φ"]),
     ("detector:heartbeat;r1;s1", 700_000, "timeout ", &[" ms"]),
@@ -304,7 +304,7 @@ pub(crate) fn layout_problems(session: &Session, now_us: u64, is_paused: bool) -
 /// The number of random manual layouts tried at each point.
 const LAYOUTS: u64 = 6;
 
-/// Includes nodes dragged onto each other or out of view.
+/// The random layouts include nodes dragged onto each other or out of view.
 fn diagrams_with_dragged_nodes_are_legible(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     let mut rendered = 0;
@@ -394,7 +394,7 @@ fn find_overlapping_nodes(scene: &Scene, bodies: &[(NodeId, Rect)]) -> Option<St
     overlap.map(|((one, _), (other, _))| format!("{one} overlaps {other}"))
 }
 
-/// Describes the first problem that a diagram must not have under any settings.
+/// Describes the first missing node, overlap or clipped mark. These are errors under any settings.
 fn find_overlap(session: &Session, scene: &Scene) -> Option<String> {
     let mut bodies = Vec::new();
     for node in session.world().nodes() {

@@ -59,7 +59,7 @@ fn timestamped_write_needs_only_w_replicas() {
     assert_eq!(count_steps(&play(spec, 2), is_success), 1);
 }
 
-/// Measured with nginx 1.22.1.
+/// A load balancer never ejects its only server, as measured with nginx 1.22.1.
 fn only_server_is_never_ejected() {
     for (servers, is_ejected) in [(1, false), (2, true)] {
         let spec = format!(

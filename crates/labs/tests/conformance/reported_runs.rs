@@ -1,5 +1,5 @@
 //! Regression tests of verdicts: the runs in `tests/reported_runs.txt`, a sample of swarm trials, a deadlock that
-//! short trials missed, and the damage that summaries report.
+//! short trials missed, and the impact figures in summaries.
 
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::i18n::Lang;
@@ -16,12 +16,12 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_runs_get_the_right_verdict),
     per_lab!(swarm_violations_name_an_assumption),
     once!(short_trials_decide_liveness),
-    once!(passing_delays_are_not_liveness_failures),
+    once!(transient_delays_are_not_liveness_failures),
     once!(product_timings_satisfy_assumptions),
     once!(violating_command_names_the_deciding_setting),
     per_lab!(bundled_runs_have_no_overridden_setting),
     once!(opened_link_reports_overridden_setting),
-    once!(summary_reports_the_damage),
+    once!(summary_reports_impact),
 ];
 
 fn reported_runs_get_the_right_verdict(lab: &'static Lab) {
@@ -83,9 +83,9 @@ fn swarm_violations_name_an_assumption(lab: &'static Lab) {
     }
 }
 
-/// A message from far in the latency's tail, a hint that was only just stored, or a steady stream of hints does not
-/// make liveness fail.
-fn passing_delays_are_not_liveness_failures() {
+/// A message from far in the latency's tail, a hint that was only just stored, or a steady stream of hints does
+/// not violate liveness.
+fn transient_delays_are_not_liveness_failures() {
     for (spec, steps) in [
         ("saga:orchestrated;r1;s213;sellers=4;money=29;latency_shape=heavy;fifo=kept", 1_832),
         ("quorum:siblings;r1;s33;servers=6;patience_us=6250;@100000crash.n4;@300000restart.n4", 37_989),
@@ -112,7 +112,7 @@ fn violating_command_names_the_deciding_setting() {
     assert!(text.contains("“hang”") && text.ends_with("with check_us=100000"), "{text}");
 }
 
-fn summary_reports_the_damage() {
+fn summary_reports_impact() {
     let summarize = |spec: &str, seconds: u64| {
         let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
         session.advance(seconds * 1_000_000, 1_000_000);
@@ -167,7 +167,7 @@ fn opened_link_reports_overridden_setting() {
     }
 }
 
-/// The page would greet the reader of such a run with a notice.
+/// Opening a run with an overridden setting would show a notice.
 fn bundled_runs_have_no_overridden_setting(lab: &'static Lab) {
     let lessons =
         lab.lessons.iter().map(|source| Lesson::parse(source.text).expect("the lesson should parse"));

@@ -143,7 +143,7 @@ fn command_with_unknown_node_is_rejected() {
     }
 }
 
-/// Writes issued to a slow disk keep their latency after the disk recovers.
+/// Writes issued to a slow disk keep their latency after the disk recovers, so liveness must allow for them.
 fn liveness_allows_for_pending_slow_writes() {
     let spec = "queue:confirms;r1;s4088;prefetch=10;request_us=10000;@1400000first.n1.timers;\
         @10760000processor.n1.6854-27416;@10890000disk.n1.12957-51828;@11000000processor.n1.0-0;@11170000disk.n1.500-1500";

@@ -46,12 +46,12 @@ pub struct Balancer {
     /// The index in `backends` of the most recently picked server.
     #[serde(rename = "turn")]
     pub last_picked: u16,
-    /// The number of consecutive picks of that server.
+    /// The number of consecutive picks of the most recently picked server.
     #[serde(rename = "row")]
     pub consecutive_picks: u32,
     /// The number of load counters that the last pick read.
     pub reads: u32,
-    /// The number of the latest registry fetch.
+    /// The sequence number of the latest registry fetch. Responses to earlier ones are ignored.
     pub fetch: u64,
     /// The circuit breaker. It stays closed unless [`Params::breaker`] is set.
     pub breaker: Breaker,

@@ -1,7 +1,8 @@
 //! A circuit breaker that guards all servers of a balancer together.
 //!
-//! As in Traefik, it opens on the share of network errors and needs no minimum number of samples. Its window is a
-//! number of outcomes rather than a duration, and it closes without a half-open phase.
+//! As in Traefik, it opens when the ratio of network errors exceeds a threshold, and needs no minimum number
+//! of samples. Its window is a number of outcomes rather than a duration, and it closes without a half-open
+//! phase.
 
 use serde::Serialize;
 

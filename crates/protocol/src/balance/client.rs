@@ -23,7 +23,7 @@ pub enum RequestOrigin {
     Rate,
 }
 
-/// A client's state.
+/// A load generator, with its outstanding requests and outcome counters.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The balancer believed to hold the virtual address.
@@ -90,8 +90,8 @@ impl Client {
 
     /// Sends a request for every idle user.
     fn send_user_requests(&mut self, fx: &mut NodeEffects<'_>) {
-        let waiting = self.open.values().filter(|&&origin| origin == RequestOrigin::User).count() as u32;
-        (waiting..self.users).for_each(|_| self.send_request(RequestOrigin::User, false, fx));
+        let outstanding = self.open.values().filter(|&&origin| origin == RequestOrigin::User).count() as u32;
+        (outstanding..self.users).for_each(|_| self.send_request(RequestOrigin::User, false, fx));
     }
 
     fn on_arrival(&mut self, fx: &mut NodeEffects<'_>) {

@@ -73,8 +73,8 @@ pub enum Message {
         /// The servers with an unexpired lease.
         servers: Vec<NodeId>,
     },
-    /// An acknowledgement that a server accepted the connection. Sent only if the balancer's config depends
-    /// on it.
+    /// An acknowledgement that a server accepted the connection. Sent only if the balancer has a connect
+    /// timeout or does not retry accepted requests.
     Accepted {
         /// The number of the request.
         number: u64,
@@ -101,9 +101,9 @@ pub enum Timer {
     Patience(u64),
     /// The next open-loop request is due.
     Arrival,
-    /// Rejected users retry.
+    /// The back-off of closed-loop users ends after a rejected request.
     Again,
-    /// A server finishes the request with this balancer and number.
+    /// A server finishes a request, identified by its balancer and request number.
     Work(NodeId, u64),
     /// A server renews its lease.
     Renew,
@@ -111,7 +111,7 @@ pub enum Timer {
     Lease(NodeId),
     /// The registry has been up for one lease period, so its list is complete.
     Complete,
-    /// A balancer checks a server.
+    /// A balancer's next health check of a server is due.
     Check(NodeId),
     /// A health check times out.
     CheckTimeout(NodeId),

@@ -1,10 +1,10 @@
 //! Load balancing: a balancer forwards each client request to one of several interchangeable servers.
 //!
-//! An [`Algorithm`] selects the server. [`HealthChecking`] determine how unhealthy servers are excluded: by periodic
-//! probes (active), by counting failed requests (passive), or by polling a service registry in which each
-//! server holds a lease. A request that times out is retried on another server, subject to a retry budget.
-//! An optional circuit [`Breaker`] rejects all requests for a while once too many fail.
-//! With two balancers, one holds the virtual address and the standby takes it over when advertisements stop.
+//! An [`Algorithm`] selects the server. [`HealthChecking`] determines how unhealthy servers are excluded: by
+//! periodic probes (active), by counting failed requests (passive), or by polling a service registry in which
+//! each server holds a lease. A request that times out is retried on another server, subject to a retry
+//! budget. An optional circuit [`Breaker`] rejects all requests for a while once too many fail. With two
+//! balancers, one holds the virtual address and the standby takes it over when advertisements stop.
 //!
 //! No balancer can hide a crash completely: a dead server receives its share of requests until it is marked
 //! down. All requests are read-only, so retrying them is safe.
@@ -145,7 +145,7 @@ pub struct Params {
     /// Whether requests that a server accepted are retried, in addition to connection failures.
     #[serde(rename = "retries_taken")]
     pub retries_accepted: bool,
-    /// The position of the circuit breaker, if there is one.
+    /// The position of the circuit breaker relative to retries, or `None` for no breaker.
     pub breaker: Option<BreakerPosition>,
     /// The time for which the circuit breaker stays open.
     pub breaker_open_us: u64,

@@ -29,7 +29,7 @@ pub struct Backend {
     pub slow_start_tenths: u32,
     /// The accumulated credit in smooth weighted round robin.
     pub credit: i64,
-    /// The number of the outstanding health check, if any.
+    /// The sequence number of the outstanding health check, if any.
     pub check: Option<u64>,
     /// Whether the server has ever passed a health check.
     pub was_seen: bool,
@@ -67,8 +67,8 @@ impl Backend {
         self.weight * self.slow_start_tenths
     }
 
-    /// Compares the weighted loads after one more request. An idle server has load zero regardless of its
-    /// weight.
+    /// Returns whether this backend would have the lower weighted load after one more request. An idle server
+    /// has load zero regardless of its weight.
     fn is_less_loaded_than(&self, other: &Self) -> bool {
         let load = |backend: &Self| if backend.open == 0 { 0 } else { backend.open as u64 + 1 };
         load(self) * (other.effective_weight() as u64) < load(other) * (self.effective_weight() as u64)
@@ -124,13 +124,13 @@ fn weighted_random(backends: &[Backend], candidates: &[usize], mut choose: impl 
         return candidates[choose(candidates.len() as u32) as usize];
     }
     let mut sample = choose(candidates.iter().map(|&index| backends[index].effective_weight()).sum());
-    let sample = candidates.iter().copied().find(|&index| {
+    let selected = candidates.iter().copied().find(|&index| {
         let weight = backends[index].effective_weight();
         let is_selected = sample < weight;
         sample = sample.wrapping_sub(weight);
         is_selected
     });
-    sample.unwrap_or(candidates[0])
+    selected.unwrap_or(candidates[0])
 }
 
 /// Implements nginx's smooth weighted round robin.

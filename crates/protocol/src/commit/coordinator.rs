@@ -240,8 +240,8 @@ impl Coordinator {
             return; // Unreachable from a valid client.
         }
         self.transactions.insert(transaction, CoordinatorTransaction::collecting(changes.keys().copied()));
-        // Hold back the low-water mark so that participants keep outcomes this node still has to recover. In 3PC,
-        // a crash can turn any undecided transaction into one of those.
+        // Hold back the low-water mark so that participants keep outcomes this node still has to recover. In
+        // 3PC, any undecided transaction needs recovery after a crash.
         let is_three_phase = fx.params().variant == Variant::ThreePhase;
         let may_recover = |known: &CoordinatorTransaction| {
             known.phase == Phase::Recovering || is_three_phase && known.decision().is_none()
@@ -473,7 +473,6 @@ impl Coordinator {
         }
     }
 
-    // -----------------------------------------------------------------------------------------------------------
     // Three-phase commit
 
     /// Informs every participant that all voted YES, before any of them commits.

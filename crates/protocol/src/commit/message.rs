@@ -115,7 +115,7 @@ pub struct TransferPart {
     pub amount: i64,
 }
 
-/// A message between nodes.
+/// A message of any of the atomic commit protocols.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
@@ -417,7 +417,7 @@ pub enum Command {
         /// The changes, each with its participant.
         parts: Vec<TransferPart>,
     },
-    /// To a participant: vote NO at the next vote.
+    /// To a participant: make its next vote NO.
     RefuseNext,
 }
 

@@ -220,11 +220,11 @@ impl Params {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Commit {
-    /// Collects the votes and decides.
+    /// The coordinator, which collects the votes and decides, or another Paxos Commit acceptor.
     Coordinator(Coordinator),
-    /// Holds accounts, votes and applies the decision.
+    /// A participant, which holds accounts, casts a vote and applies the decision.
     Participant(Participant),
-    /// Requests transfers.
+    /// A client, which requests transfers.
     Client(Client),
 }
 

@@ -49,7 +49,7 @@ pub struct Participant {
     pub transactions: VecMap<TransactionId, ParticipantTransaction>,
     /// The lock holder of each locked account.
     pub locks: VecMap<u32, TransactionId>,
-    /// Whether the user has forced the next vote to be NO.
+    /// Whether the user has requested that the next vote be NO.
     pub refuse_next: bool,
 }
 

@@ -5,7 +5,7 @@
 //! the proposer and skips phase 1: it sends its vote to F + 1 acceptors, each of which persists all votes and
 //! reports them to the leader in one message. The transaction commits once every instance chooses Prepared. A
 //! node that suspects the leader starts a higher ballot in all instances, and must propose Aborted wherever
-//! the acceptors report no vote.
+//! the acceptors report no vote. The paper's Prepared and Aborted are `Vote::Yes` and `Vote::No` here.
 //!
 //! The coordinator is an acceptor and leads ballot 0; any acceptor can lead a later ballot. A node handles
 //! messages to itself inline, but outgoing messages still wait for its forced writes.

@@ -16,11 +16,11 @@ pub enum Stable {
     /// A new or wiped disk.
     #[default]
     Blank,
-    /// A coordinator's or acceptor's disk.
+    /// The incarnation number and write-ahead log of a coordinator or acceptor.
     Coordinator(CoordinatorDisk),
-    /// A participant's disk.
+    /// A participant's balances and write-ahead log.
     Participant(ParticipantDisk),
-    /// A client's disk.
+    /// A client's reserved serial numbers and the latest coordinator incarnation it has seen.
     Client(ClientDisk),
 }
 
@@ -253,7 +253,8 @@ pub enum ParticipantRecord {
         /// True if this node made the decision itself, such as a NO vote or heuristic abort, rather than
         /// receiving it.
         forced: bool,
-        /// True for a unilateral abort after voting YES, which only the flawed impatient variant performs.
+        /// True for a unilateral abort after voting YES, which happens only with the `uncertain-asks` rule
+        /// disabled.
         heuristic: bool,
     },
 }

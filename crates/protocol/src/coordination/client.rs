@@ -81,7 +81,7 @@ pub enum Event {
 /// A client's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
-    /// The boot count.
+    /// The number of times this client has booted, which keeps session nonces unique across crashes.
     pub incarnation: u32,
     /// Number of sessions requested in this incarnation.
     #[serde(rename = "openings")]
@@ -297,8 +297,8 @@ impl Client {
         self.watches.iter().map(|(id, watch)| (*id, watch.clone())).collect()
     }
 
-    /// Moves an idle client to the next server after two unanswered pings. Pings that follow a leader hint
-    /// bypass this.
+    /// Moves an idle client to the next server after two unanswered pings. It is not called before a ping
+    /// that follows a leader hint, so that the ping reaches the hinted server.
     fn skip_unresponsive_server(&mut self) {
         if self.session().is_some()
             && self.pings.saturating_sub(self.last_acked_ping) >= 2

@@ -193,7 +193,7 @@ impl faultscope_core::Timer for Timer {
     }
 }
 
-/// Uninhabited: the host protocol issues requests through [`super::Client::submit`].
+/// An uninhabited command type. The host protocol issues requests through [`super::Client::submit`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {}
 
@@ -203,7 +203,7 @@ impl faultscope_core::Command for Command {
     }
 }
 
-/// Uninhabited, since there are no commands.
+/// An uninhabited reply type, since there are no commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Reply {}
 

@@ -314,7 +314,8 @@ fn stale_leader_rejects_client_with_newer_zxid() {
     assert!(matches!(cluster.in_flight[..], [Envelope { body: Message::NotLeader { .. }, .. }]));
 }
 
-/// Otherwise two servers pointing at each other, plus duplicate messages, would redirect the client forever.
+/// Without this limit, duplicate messages and two servers that name each other as leader would redirect the
+/// client forever.
 #[test]
 fn client_follows_one_leader_hint_per_timeout() {
     let mut cluster = connected_cluster();

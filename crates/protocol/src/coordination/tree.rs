@@ -43,7 +43,7 @@ impl Serialize for Zxid {
 /// A session ID, which is the zxid of the entry that opened the session.
 pub type SessionId = Zxid;
 
-/// A client operation.
+/// An operation that a client requests on the znode tree or its session.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ClientOperation {
@@ -183,7 +183,7 @@ pub struct Stat {
     pub owner: Option<SessionId>,
 }
 
-/// The result of an [`ClientOperation`].
+/// The result of a [`ClientOperation`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OpResult {
@@ -231,7 +231,7 @@ pub enum WatchKind {
 pub struct Watch {
     /// The watched path.
     pub path: String,
-    /// The observed aspect.
+    /// Whether the watch observes the znode itself or its children.
     pub kind: WatchKind,
     /// Whether the znode existed when the watch was set.
     pub existed: bool,
@@ -294,7 +294,7 @@ pub enum Entry {
 /// A node in the replicated tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Znode {
-    /// The contents.
+    /// The data stored in the znode.
     pub data: String,
     /// Number of updates to the contents.
     pub version: u32,

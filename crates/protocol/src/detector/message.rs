@@ -82,7 +82,7 @@ pub enum Timer {
     Ack,
     /// The timeout of a probe made on another member's behalf.
     Relay(u64),
-    /// The suspicion timeout of a peer that applies with this many confirmations.
+    /// A peer's suspicion timeout for the given number of confirmations.
     Suspicion(NodeId, u8),
     /// The next gossip round is due.
     Gossip,

@@ -157,7 +157,7 @@ pub struct Peer {
     /// The peer's generation when it was last suspected.
     #[serde(rename = "accused")]
     pub suspected_generation: u32,
-    /// The number of false suspicions, after which the peer was heard from in the same generation.
+    /// The number of false suspicions: those after which the peer proved to be alive in the same generation.
     pub mistakes: u32,
     /// Ping: whether an acknowledgement is outstanding.
     #[serde(rename = "owes")]
@@ -255,7 +255,7 @@ impl Protocol for Member {
         member
     }
 
-    /// Models the kernel, which drops, answers or buffers input before the process sees it.
+    /// Handles an input as the kernel would, dropping, answering or buffering it before the process sees it.
     fn handle(&mut self, input: Input<Self>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Command { op, body } => {

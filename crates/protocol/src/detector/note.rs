@@ -19,7 +19,7 @@ pub enum Note {
     Restarted { peer: NodeId },
     /// The member increased a peer's timeout after a false suspicion.
     Learnt { peer: NodeId },
-    /// The member requested indirect probes.
+    /// The member asked `helpers` other members to probe a peer indirectly.
     AskedOthers { peer: NodeId, helpers: u32 },
     /// Another member confirmed a suspicion.
     Confirmed { peer: NodeId, by: NodeId },

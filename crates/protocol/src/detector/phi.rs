@@ -21,7 +21,7 @@ const PHI_TABLE: [u32; 49] = [
 /// between table entries has an error of at most 0.004.
 pub fn phi(silence_us: u64, mean_us: u64, deviation_us: u64) -> u32 {
     let excess_us = silence_us.saturating_sub(mean_us);
-    // In thousandths of a table step. A silence shorter than the mean maps to the first entry.
+    // The position is in thousandths of a table step. A silence shorter than the mean maps to the first entry.
     let position = (excess_us * 4_000).checked_div(deviation_us).unwrap_or(0);
     let (entry, fraction) = ((position / 1_000) as usize, (position % 1_000) as u32);
     match PHI_TABLE.get(entry..entry + 2) {

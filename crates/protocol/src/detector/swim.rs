@@ -20,7 +20,7 @@ const GOSSIP_FANOUT: usize = 3;
 /// The maximum number of updates per message, excluding the one about the receiver.
 const MAX_PIGGYBACKED_UPDATES: usize = 6;
 
-/// The probe of the current protocol period.
+/// The outstanding probe of the current SWIM protocol period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Probe {
     /// The member being probed.
@@ -215,8 +215,8 @@ impl Member {
 
     /// Returns the updates to piggyback: any suspicion of the receiver, then those transmitted least often.
     fn updates_for(&mut self, to: NodeId, fx: &NodeEffects<'_>) -> Vec<MembershipUpdate> {
-        let accused = self.peers.get(&to).filter(|peer| peer.status != PeerStatus::Trusted);
-        let first = accused.and_then(|peer| self.make_update(to, peer.status, fx));
+        let suspected = self.peers.get(&to).filter(|peer| peer.status != PeerStatus::Trusted);
+        let first = suspected.and_then(|peer| self.make_update(to, peer.status, fx));
         sort_by_key(&mut self.swim.pending_updates, |(_, remaining)| std::cmp::Reverse(*remaining));
         let piggybacked =
             self.swim.pending_updates.iter_mut().take(MAX_PIGGYBACKED_UPDATES).map(|(update, remaining)| {
@@ -229,7 +229,7 @@ impl Member {
     }
 
     fn enqueue_update(&mut self, update: MembershipUpdate) {
-        // Enough transmissions to reach everyone: four times the number of digits in the cluster size.
+        // Transmit often enough to reach every member: four times the number of digits in the cluster size.
         let transmissions = 4 * (self.peers.len() as u64 + 1).ilog10().saturating_add(1);
         let is_confirmation = |old: &MembershipUpdate| {
             (old.status, old.incarnation) == (update.status, update.incarnation) && old.by != update.by
@@ -305,8 +305,8 @@ impl Member {
         });
     }
 
-    /// Starts one timer per confirmation count. An unconfirmed suspicion lasts longest, as this member may be
-    /// the unhealthy one.
+    /// Starts one suspicion timer for each possible number of confirmations. An unconfirmed suspicion lasts
+    /// longest, as this member may be the unhealthy one.
     fn start_suspicion_timers(&mut self, member: NodeId, fx: &mut NodeEffects<'_>) {
         let (min_us, max_us) =
             (fx.params().suspicion_us, fx.params().max_suspicion_us.max(fx.params().suspicion_us));

@@ -1,4 +1,5 @@
-//! The tutorial election, flaws included: each node broadcasts a random number and the highest wins.
+//! A deliberately flawed election taken from a tutorial: each node broadcasts a random number and the highest
+//! wins.
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
@@ -95,13 +96,13 @@ impl RandomMaxNode {
     /// Returns the highest known number and its owner. Unless ties are broken by id, each tied node picks
     /// itself.
     fn highest_number(&self, fx: &NodeEffects<'_>) -> (NodeId, u32) {
-        let mine = (fx.id(), self.number);
+        let own = (fx.id(), self.number);
         let by_id = fx.params().is_enabled(Rule::TiesById);
         let beats = |(id, number): (NodeId, u32), (best, best_number): (NodeId, u32)| {
             number > best_number || (by_id && number == best_number && id > best)
         };
         let others = self.heard.iter().map(|(id, number)| (*id, *number));
-        others.fold(mine, |best, other| if beats(other, best) { other } else { best })
+        others.fold(own, |best, other| if beats(other, best) { other } else { best })
     }
 
     fn set_leader(&mut self, leader: NodeId, fx: &NodeEffects<'_>) {

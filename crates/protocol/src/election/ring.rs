@@ -16,7 +16,7 @@ const NODE_NUMBER_RADIX: u32 = 1_000;
 /// A participant in the ring algorithm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Ring {
-    /// The node's ring id.
+    /// The id that the node competes with. The largest id on the ring wins.
     pub id: u32,
     /// The latest known epoch.
     pub epoch: u32,
@@ -156,8 +156,8 @@ fn send_to_successor(body: Message, fx: &mut NodeEffects<'_>) {
     }
 }
 
-/// Returns the ring id for a node's first boot. A random id is sampled as a delay so that a search does not
-/// enumerate every arrangement.
+/// Returns the ring id for a node's first boot. A random id is drawn with `delay_us` rather than `choose`, so
+/// that the state-space search does not enumerate every arrangement.
 fn initial_ring_id(fx: &mut NodeEffects<'_>) -> u32 {
     let number = u32::from(fx.id().number());
     match fx.params().order {

@@ -198,7 +198,7 @@ fn ring_message_counts_match_chang_roberts() {
     }
 }
 
-/// n·Hₙ: 11.42 for five nodes, 29.29 for ten.
+/// The expected number of hops is n times the nth harmonic number: 11.42 for five nodes and 29.29 for ten.
 #[test]
 fn random_ring_averages_n_times_harmonic_number_hops() {
     let mut rng = TestRng(1);

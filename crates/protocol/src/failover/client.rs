@@ -19,7 +19,7 @@ pub struct PendingWrite {
     pub write: Write,
 }
 
-/// A client's state.
+/// A client's cached address of the active site, and its pending writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The serial of the latest write.

@@ -1,9 +1,9 @@
 //! Active-standby failover between two sites, arbitrated by a witness at a third location.
 //!
-//! The active site accepts writes and replicates them to the standby. The third node has two jobs. As a *name
-//! server*, it gives clients the address of the active site, which they cache for a TTL. As a *witness*, it
-//! holds the deciding vote: a site cannot distinguish a failed peer from a failed link, so it asks the
-//! witness before continuing alone.
+//! The active site accepts writes and replicates them to the standby. The third node has two roles. As a
+//! *name server*, it gives clients the address of the active site, which they cache for a TTL. As a
+//! *witness*, it holds the deciding vote: a site cannot distinguish a failed peer from a failed link, so it
+//! asks the witness before continuing alone.
 //!
 //! A [`View`] names the active site and says whether it runs alone. The witness issues every view, and each
 //! starts a new *epoch*. While both sites participate, a write is acknowledged only once it is durable on

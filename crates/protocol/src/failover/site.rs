@@ -11,7 +11,7 @@ use crate::replication::{Log, Position, Record, Write};
 
 /// The maximum number of records per message.
 const MAX_BATCH_LEN: usize = 32;
-/// The maximum lag, in records, at which the standby may rejoin. The remainder is in flight.
+/// The maximum lag, in records, at which the standby may rejoin. This allows for records in flight.
 const MAX_REJOIN_LAG: u64 = 4;
 
 /// Volatile state of the active site.
@@ -26,8 +26,8 @@ pub struct ActiveState {
     pub sent: u64,
     /// The last log sequence number durable on the standby, or `None` until it acknowledges in this epoch.
     pub flushed: Option<u64>,
-    /// The end of the log at the last heartbeat. Records up to here are resent unless acknowledged by the
-    /// next.
+    /// The end of the log at the last heartbeat. Records up to here are resent if they are still
+    /// unacknowledged at the next heartbeat.
     #[serde(rename = "due")]
     pub resend_threshold: u64,
     /// Unacknowledged writes, each with its client and log sequence number.
@@ -50,7 +50,7 @@ pub struct FailoverMilestones {
     pub served_us: u64,
 }
 
-/// A site's state.
+/// A data site, which is either active or the standby.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Site {
     /// The latest known view (persistent).
@@ -67,7 +67,7 @@ pub struct Site {
     /// Whether an operator has asked this site to become active.
     #[serde(rename = "is_wanted")]
     pub activation_requested: bool,
-    /// The local time of the last message from the peer.
+    /// The local time of the last message from the peer, in microseconds.
     pub heard_us: u64,
     /// The milestones of the most recent failover.
     pub outage: FailoverMilestones,

@@ -7,7 +7,7 @@ use super::message::{Message, Reply, Timer};
 use super::note::Note;
 use super::{Failover, NodeEffects, Rule, SITES, Stable, View};
 
-/// The state of the witness.
+/// The witness, which issues views and acts as the name server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Witness {
     /// The latest view (persistent).
@@ -44,7 +44,8 @@ impl Witness {
             Message::Rejoin { epoch } if (epoch, from, true) == (view.epoch, view.active, view.is_alone) => {
                 self.install_view(view.next(from, false), fx);
             }
-            // If the sites change views on their own, the witness acts only as a name server.
+            // Without the rule `ask-witness`, sites change views on their own and the witness is only a name
+            // server.
             Message::Active { view } if view > self.view => {
                 self.view = view;
                 fx.persist_forced(Stable { view, ..Stable::default() });

@@ -25,7 +25,7 @@ pub struct Attempt {
     pub failed: Vec<NodeId>,
 }
 
-/// The balancer's state.
+/// The load balancer's routing table, outstanding attempts and traffic counters.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Balancer {
     /// The last attempt number assigned.
@@ -89,7 +89,7 @@ impl Balancer {
     fn start_attempt(&mut self, attempt: Attempt, fx: &mut NodeEffects<'_>) {
         let turn = self.turn as usize;
         self.turn = self.turn.wrapping_add(1);
-        // Advance the stock once per cycle of shops, so that every pairing occurs.
+        // Move to the next stock replica once per cycle of shop replicas, so that every pairing occurs.
         let round = turn.checked_div(self.shops.len()).unwrap_or(0);
         let shop = next_replica(&self.shops, turn, &attempt.failed);
         let Some((shop, stock)) = shop.zip(next_replica(&self.stocks, round, &attempt.failed)) else {

@@ -8,7 +8,7 @@ use super::message::{Command, ConsoleEvent, HealthReport, Message, OperatorActio
 use super::note::Note;
 use super::{BALANCER_ID, IncidentNode, MONITOR_ID, NodeEffects};
 
-/// A customer's state.
+/// A client that sends purchases to the balancer and counts their outcomes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Customer {
     /// The number of the most recent request.
@@ -61,9 +61,9 @@ const MAX_ENTRIES: usize = 12;
 /// An alert or log entry received by the console.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ConsoleEntry {
-    /// The time of creation on the sender's clock.
+    /// The time of creation on the sender's clock, in microseconds.
     pub written_us: u64,
-    /// The time of arrival on the console's clock.
+    /// The time of arrival on the console's clock, in microseconds.
     #[serde(rename = "came_us")]
     pub received_us: u64,
     /// The node that sent the entry.
@@ -78,11 +78,11 @@ pub struct Console {
     /// The sequence number of the latest action.
     #[serde(rename = "last")]
     pub last_number: u64,
-    /// The latest report and its arrival time.
+    /// The arrival time of the latest report, and the report.
     pub report: Option<(u64, HealthReport)>,
     /// Alerts and log entries, oldest first. A repeated entry replaces the earlier one.
     pub lines: Vec<ConsoleEntry>,
-    /// Unacknowledged actions with their operation ids. Only the first is in flight.
+    /// Unacknowledged actions with their operation ids, keyed by sequence number. Only the first is in flight.
     #[serde(rename = "orders")]
     pub pending_actions: VecMap<u64, (u64, OperatorAction)>,
     /// The operation ids of commands that wait for the next report.

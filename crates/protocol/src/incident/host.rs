@@ -23,7 +23,7 @@ pub struct PendingRequest {
     pub stock: Option<NodeId>,
 }
 
-/// A host's state.
+/// The state of a host and of the replica that it runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Host {
     /// The number of times the host has booted.
@@ -175,7 +175,7 @@ impl Host {
         }
     }
 
-    /// Responds to the balancer once the call to the stock has completed or timed out.
+    /// Responds to the balancer once the call to the stock service has completed or timed out.
     fn on_stock_result(&mut self, number: u64, span: SpanStatus, fx: &mut NodeEffects<'_>) {
         let Some(PendingRequest { from, stock: Some(stock) }) = self.open.remove(&number) else { return };
         fx.cancel_timer(Timer::Call(number));

@@ -6,7 +6,7 @@ use strum::IntoStaticStr;
 
 use crate::detector::monitor::Trace;
 
-/// One of the two services.
+/// A tier of the simulated online shop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Service {
@@ -19,7 +19,7 @@ pub enum Service {
 /// The service and version that a replica runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ServiceVersion {
-    /// The service to run.
+    /// The tier that the replica belongs to.
     pub service: Service,
     /// The software version. Version 1 works; version 2 crashes shortly after starting.
     pub version: u32,
@@ -37,14 +37,14 @@ pub enum ReplicaPhase {
     Waiting,
 }
 
-/// A replica's status as reported by its host, which cannot tell whether it responds in time.
+/// A replica's status as reported by its host. A hung replica is still reported as ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
-    /// The service and version.
+    /// The service and version that the replica runs.
     pub job: ServiceVersion,
     /// The lifecycle phase.
     pub phase: ReplicaPhase,
-    /// The number of crashes so far.
+    /// The number of times the replica has crashed since it was placed or its host booted.
     pub crashes: u32,
 }
 
@@ -77,7 +77,7 @@ pub enum OperatorAction {
 
 /// A fault that an on-call scenario injects into a host.
 ///
-/// Unlike the simulator's faults, it is not spelled out in the run's link, which would give away the answer.
+/// Unlike the simulator's faults, it is not readable in the run's link, which would reveal the diagnosis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HostFault {
@@ -118,7 +118,7 @@ impl ConsoleEvent {
 /// The results of one health check, as sent to the console.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct HealthReport {
-    /// The time of creation on the monitor's clock.
+    /// The time of creation on the monitor's clock, in microseconds.
     pub written_us: u64,
     /// The number of successful requests since the previous check.
     pub ok: u32,
@@ -142,7 +142,7 @@ pub enum Message {
     Served { number: u64, trace: Trace },
     /// The shop's request to reserve an item.
     Reserve { number: u64 },
-    /// The stock's response. It fails if no ready stock replica runs on the host.
+    /// The stock service's response. `is_ok` is false if no ready stock replica runs on the host.
     Reserved { number: u64, is_ok: bool },
     /// A health check from the monitor.
     Probe { number: u64 },
@@ -166,7 +166,7 @@ pub enum Message {
     Page { written_us: u64, news: ConsoleEvent },
     /// A log entry for the console.
     Log { written_us: u64, news: ConsoleEvent },
-    /// The fault of an on-call scenario.
+    /// The monitor's request to a host to inject the fault of an on-call scenario.
     Inject { fault: HostFault },
 }
 
@@ -195,7 +195,7 @@ pub enum Timer {
     Patience(u64),
     /// The balancer's timeout for this attempt.
     Try(u64),
-    /// The shop's timeout for this call to the stock.
+    /// The shop's timeout for this call to the stock service.
     Call(u64),
     /// A replica finishes processing this request.
     Work(u64),

@@ -100,13 +100,13 @@ pub struct Params {
     pub check_us: u64,
     /// The timeout of a health check.
     pub check_timeout_us: u64,
-    /// The number of consecutive bad checks that opens an incident.
+    /// The number of consecutive checks that must find a fault to open an incident.
     pub hold: u32,
     /// The start-up time of a replica.
     pub start_us: u64,
     /// The initial restart back-off of a crashed replica.
     pub backoff_us: u64,
-    /// The shop's timeout for the stock. The balancer's timeout for the shop is twice as long.
+    /// The shop's timeout for the stock service. The balancer's timeout for the shop is twice as long.
     pub call_us: u64,
 }
 
@@ -252,13 +252,13 @@ impl Protocol for IncidentNode {
 }
 
 /// Sends a page or log entry to the console, if there is one.
-fn notify_console(news: ConsoleEvent, fx: &mut NodeEffects<'_>) {
+fn notify_console(event: ConsoleEvent, fx: &mut NodeEffects<'_>) {
     if let Some(console) = fx.params().console {
         let written_us = fx.now_us();
-        let body = if news.is_alert() {
-            Message::Page { written_us, news }
+        let body = if event.is_alert() {
+            Message::Page { written_us, news: event }
         } else {
-            Message::Log { written_us, news }
+            Message::Log { written_us, news: event }
         };
         fx.send(console, body);
     }

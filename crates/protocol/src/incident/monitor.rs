@@ -28,7 +28,7 @@ pub struct HostStatus {
     /// Whether a probe is outstanding.
     #[serde(rename = "owes")]
     pub probe_pending: bool,
-    /// The number of consecutive missed checks, capped at `hold`.
+    /// The number of consecutive missed checks, capped at `Params::hold`.
     pub missed: u32,
     /// The host's last known replica.
     pub replica: Option<Replica>,
@@ -56,13 +56,13 @@ pub struct IncidentMilestones {
     /// The time of the last healthy check.
     #[serde(rename = "well_us")]
     pub last_healthy_us: u64,
-    /// The time of the alert, after `hold` consecutive bad checks.
+    /// The time of the alert, after `Params::hold` consecutive checks found a fault.
     pub alerted_us: u64,
-    /// The time at which the fault was located, or the operator took the action that helped.
+    /// The time at which the fault was located, or of the operator's last recorded action before recovery.
     pub located_us: u64,
     /// The time at which requests stopped failing.
     pub recovered_us: u64,
-    /// The time at which full redundancy had lasted for `hold` consecutive checks.
+    /// The time at which full redundancy had lasted for `Params::hold` consecutive checks.
     #[serde(rename = "whole_us")]
     pub restored_us: u64,
     /// The host identified as the root cause.
@@ -93,7 +93,7 @@ pub struct Monitor {
     pub traffic: (u32, u32),
     /// The traces of failed attempts from the last check.
     pub traces: Vec<Trace>,
-    /// The number of consecutive bad checks, capped at `hold`.
+    /// The number of consecutive checks that found a fault, capped at `Params::hold`.
     #[serde(rename = "bad")]
     pub bad_checks: u32,
     /// The time of the last healthy check.
@@ -184,17 +184,17 @@ impl Monitor {
         if self.hosts.values().any(|status| !status.is_known) {
             return;
         }
-        let culprit = self.locate_fault(fx);
-        if culprit.is_none() {
+        let root_cause = self.locate_fault(fx);
+        if root_cause.is_none() {
             self.bad_checks = 0;
             self.last_healthy_us = fx.now_us();
         } else {
             self.bad_checks = (self.bad_checks + 1).min(hold);
         }
         if self.incident.is_open() {
-            self.advance_incident(culprit, fx);
+            self.advance_incident(root_cause, fx);
         } else if let Some(news) =
-            culprit.filter(|_| self.bad_checks == hold).map(|host| self.alert_for(host))
+            root_cause.filter(|_| self.bad_checks == hold).map(|host| self.alert_for(host))
         {
             self.incident = IncidentMilestones {
                 last_healthy_us: self.last_healthy_us,
@@ -213,10 +213,12 @@ impl Monitor {
     fn locate_fault(&self, fx: &NodeEffects<'_>) -> Option<NodeId> {
         let occupied =
             || self.hosts.iter().filter_map(|(host, status)| Some((*host, status, status.active_replica()?)));
-        let silent = occupied().filter(|(host, status, _)| status.missed > 0 && self.muted != Some(*host));
-        let silent = silent.reduce(|worst, next| if next.1.missed > worst.1.missed { next } else { worst });
+        let unresponsive =
+            occupied().filter(|(host, status, _)| status.missed > 0 && self.muted != Some(*host));
+        let unresponsive =
+            unresponsive.reduce(|worst, next| if next.1.missed > worst.1.missed { next } else { worst });
         let looping = || occupied().find(|(.., replica)| replica.crashes >= CRASH_LOOP_THRESHOLD);
-        if let Some((host, ..)) = silent.or_else(looping) {
+        if let Some((host, ..)) = unresponsive.or_else(looping) {
             return Some(host);
         }
         let failed = if fx.params().is_enabled(Rule::FollowTraces) {
@@ -245,13 +247,13 @@ impl Monitor {
         }
     }
 
-    fn advance_incident(&mut self, culprit: Option<NodeId>, fx: &mut NodeEffects<'_>) {
+    fn advance_incident(&mut self, root_cause: Option<NodeId>, fx: &mut NodeEffects<'_>) {
         self.cooldown_checks = self.cooldown_checks.saturating_sub(1);
         let now_us = fx.now_us();
         let is_conclusive = |host: &NodeId| {
             self.hosts.get(host).is_some_and(|status| status.missed == 0 || status.missed == fx.params().hold)
         };
-        match culprit {
+        match root_cause {
             Some(host)
                 if self.cooldown_checks == 0 && fx.params().console.is_none() && is_conclusive(&host) =>
             {
@@ -293,8 +295,8 @@ impl Monitor {
         let Some(status) = self.hosts.get_mut(&host) else { return };
         if status.missed > 0 {
             if replaces {
-                let silent = self.hosts.values_mut().filter(|status| status.missed == hold);
-                silent.for_each(|status| status.replica = None);
+                let unresponsive = self.hosts.values_mut().filter(|status| status.missed == hold);
+                unresponsive.for_each(|status| status.replica = None);
             }
         } else if status.restarts > 0 && replaces && has_spare_host {
             status.is_drained = true;
@@ -332,8 +334,8 @@ impl Monitor {
             OperatorAction::Rollback => self.desired.iter_mut().for_each(|job| job.version = 1),
             OperatorAction::Add(service) => self.desired.push(ServiceVersion { service, version: 1 }),
             OperatorAction::Dismiss => {
-                let silent = self.hosts.iter().filter(|(_, status)| status.missed > 0);
-                self.muted = silent.max_by_key(|(_, status)| status.missed).map(|(host, _)| *host);
+                let unresponsive = self.hosts.iter().filter(|(_, status)| status.missed > 0);
+                self.muted = unresponsive.max_by_key(|(_, status)| status.missed).map(|(host, _)| *host);
                 (self.incident, self.bad_checks) = (IncidentMilestones::default(), 0);
             }
         }
@@ -363,7 +365,7 @@ impl Monitor {
             let stoppable =
                 placed.iter().filter(|(host, other)| **other == job && (count == 0 || is_serving(host)));
             let mut stoppable: Vec<NodeId> = stoppable.map(|(host, _)| *host).collect();
-            // Stop all replicas of an obsolete job at once, but otherwise only one per check.
+            // Stop all replicas of a job that is no longer desired, but at most one surplus replica per check.
             while stoppable.len() > count
                 && let Some(host) = stoppable
                     .iter()

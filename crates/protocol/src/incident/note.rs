@@ -21,7 +21,7 @@ pub enum Note {
     Ready { job: ServiceVersion },
     /// A replica crashed and is backing off.
     Crashed { crashes: u32, wait_us: u64 },
-    /// The monitor opened an incident after consecutive bad checks.
+    /// The monitor opened an incident after consecutive checks found a fault.
     Alerted { news: ConsoleEvent },
     /// The monitor identified the root cause.
     Located { host: NodeId },

@@ -71,7 +71,7 @@ fn dead_host_is_masked_located_and_replaced() {
             monitor(&cluster).incident.clone();
         assert!(last_healthy_us < alerted_us && alerted_us < located_us, "{:?}", monitor(&cluster).incident);
         assert!(located_us < recovered_us && recovered_us < restored_us);
-        // The host's return creates a surplus replica.
+        // The restarted host resumes its replica, so the controller must stop a surplus one.
         cluster.restart(n(3));
         cluster.advance_by(3_000_000);
         let shops = hosts().filter(|id| {
@@ -81,7 +81,7 @@ fn dead_host_is_masked_located_and_replaced() {
     }
 }
 
-/// The shop reports the errors, but the stock causes them.
+/// The shop reports the errors, but the hung stock replica causes them.
 #[test]
 fn traces_distinguish_root_cause_from_reporter() {
     for (params, blamed) in [(Params::default(), n(4)), (without(Rule::FollowTraces), n(3))] {

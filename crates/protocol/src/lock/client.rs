@@ -155,7 +155,7 @@ impl Client {
 
     // Acquiring the lock
 
-    /// Begins the next attempt.
+    /// Starts the next attempt to acquire the lock, if the job is waiting for one.
     fn start_attempt(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(job) = self.job.as_mut().filter(|job| job.phase == Phase::Waiting) else { return };
         job.attempt = job.attempt.saturating_add(1);
@@ -370,7 +370,7 @@ impl Client {
     }
 
     pub(super) fn on_released(&mut self, fx: &mut NodeEffects<'_>) {
-        // Ignore unless the job has just finished writing or is waiting for its release.
+        // Only a job that has finished writing or is waiting for its release can complete.
         if !matches!(self.phase(), Some(Phase::Releasing | Phase::Writing)) || self.holding.is_some() {
             return;
         }
@@ -437,7 +437,7 @@ impl Client {
         })
     }
 
-    /// Returns the primary, or rotates through the other stores after repeated timeouts.
+    /// Returns the store to contact: the presumed primary, or each store in turn after repeated timeouts.
     fn target_store(&self, timeouts: u32, fx: &NodeEffects<'_>) -> NodeId {
         let stores: Vec<NodeId> = fx.params().stores().collect();
         let index = stores.iter().position(|&store| store == self.primary).unwrap_or(0);

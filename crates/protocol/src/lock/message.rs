@@ -48,7 +48,7 @@ pub enum StoreCommand {
     Del,
 }
 
-/// A message between nodes.
+/// A message between a client and a store, a mutex or the resource, or between the lock service's servers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
@@ -208,7 +208,7 @@ pub enum Timer {
     Work,
     /// Client: the lease, or Chubby's grace period, expired on the local clock.
     Lease,
-    /// A store removes a key that has expired.
+    /// Store: the lock key's time to live has elapsed.
     Expiry,
     /// Client: the lock-delay after a failed holder has elapsed.
     LockDelay,

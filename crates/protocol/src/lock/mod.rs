@@ -15,8 +15,8 @@
 //! come from tutorials. As in Redis, keys expire by the store's wall clock.
 
 mod client;
+mod local_mutex;
 mod message;
-mod mutex;
 mod note;
 mod resource;
 mod session;
@@ -29,8 +29,8 @@ use std::sync::Arc;
 
 pub use client::{Client, PendingIncrement, Phase};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, concat_rule_ids, rules};
+pub use local_mutex::LocalMutex;
 pub use message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
-pub use mutex::Mutex;
 pub use note::Note;
 pub use resource::Resource;
 use serde::Serialize;
@@ -244,13 +244,13 @@ fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Lock {
-    /// Holds the counter.
+    /// The resource that stores the shared counter.
     Resource(Resource),
-    /// Represents the lock as a key.
+    /// A key-value store that represents the lock as a key.
     Store(Store),
-    /// Grants the lock to clients on the same machine.
-    Mutex(Mutex),
-    /// Increments the counter under the lock.
+    /// A mutex that grants the lock to clients on the same machine.
+    Mutex(LocalMutex),
+    /// A client that increments the counter under the lock.
     Client(Client),
     /// A server of the coordination service.
     Service(Server),
@@ -273,7 +273,7 @@ impl Protocol for Lock {
         }
         match fx.node_config().role {
             RESOURCE => Self::Resource(stable.into_resource()),
-            MUTEX => Self::Mutex(Mutex::default()),
+            MUTEX => Self::Mutex(LocalMutex::default()),
             SERVICE => {
                 let stable = stable.into_service();
                 Self::Service(with_service(fx, |fx| Server::boot(stable, fx)))

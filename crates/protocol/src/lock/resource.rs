@@ -12,7 +12,7 @@ use super::{Lock, NodeEffects, Rule};
 /// The resource's state, all of which is persistent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Resource {
-    /// The current value.
+    /// The shared counter that clients increment.
     pub counter: u64,
     /// Number of distinct acknowledged increments, which the counter should equal.
     pub acknowledged: u64,

@@ -42,7 +42,7 @@ pub enum RecipeStep {
     Checking,
     /// Waiting out the lock-delay.
     Delaying,
-    /// Incrementing the generation number.
+    /// Incrementing the generation number, which serves as the fencing token.
     Numbering,
     /// Deleting its znode.
     Deleting,

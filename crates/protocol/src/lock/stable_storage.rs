@@ -13,11 +13,11 @@ pub enum Stable {
     /// A new or wiped disk.
     #[default]
     Blank,
-    /// The resource's disk.
+    /// The durable state of the resource that the lock protects.
     Resource(Resource),
-    /// A store's disk.
+    /// A store's last persisted lock key, token counter and replication state.
     Store(Store),
-    /// The disk of a coordination server or client.
+    /// The durable state of a coordination server, or a client's boot count.
     Service(coordination::Stable),
 }
 

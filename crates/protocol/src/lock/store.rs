@@ -24,7 +24,7 @@ pub struct LockKey {
 /// A store's state. The response cache is volatile, like connection state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Store {
-    /// Number of known failovers.
+    /// The failover epoch: the number of failovers that this store knows of.
     pub epoch: u32,
     /// The primary in the current epoch.
     pub primary: NodeId,
@@ -42,7 +42,7 @@ pub struct Store {
 /// Minimum expiry timer delay. Without it, a fast clock would re-arm the timer repeatedly within one instant.
 const MIN_EXPIRY_DELAY_US: u64 = 1_000;
 
-/// Kleppmann's example begins with 33.
+/// The first fencing token, chosen to match Kleppmann's example.
 const FIRST_TOKEN: u64 = 33;
 
 impl Store {
@@ -203,7 +203,6 @@ impl Store {
         self.persist_and_replicate(fx);
     }
 
-    // -------------------------------------------------------------------------------------------------------------
     // Expiry
 
     fn remove_if_expired(&mut self, fx: &mut NodeEffects<'_>) {

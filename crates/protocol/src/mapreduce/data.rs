@@ -88,7 +88,7 @@ pub fn partition_for(word: &str, parts: u16) -> u16 {
     ((hash & 0x7fff_ffff) % u32::from(parts.max(1))) as u16
 }
 
-/// Unpacks a bare word as a key-value pair, which succeeds only if it has exactly two characters.
+/// Unpacks a bare word as a key-value pair, as Python would. Returns `None` unless it has exactly two characters.
 pub(super) fn as_pair(word: &str) -> Option<(&str, &str)> {
     let mut chars = word.char_indices().skip(1);
     let (second, _) = chars.next()?;

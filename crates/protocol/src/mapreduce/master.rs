@@ -38,7 +38,7 @@ pub struct TaskState {
     pub attempts: u16,
     /// The number of attempts in this job that raised an error or lost their worker.
     pub failures: u16,
-    /// The attempts in progress.
+    /// The attempts in progress: the original and any backup.
     pub runs: Vec<Attempt>,
     /// The worker that completed the task.
     #[serde(rename = "done")]
@@ -73,7 +73,7 @@ pub struct JobResult {
     pub counts: Vec<Lines>,
 }
 
-/// The master's state.
+/// The master's view of the workers, the blocks and the current job.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Master {
     /// The number of jobs started (durable).
@@ -106,7 +106,7 @@ pub struct Master {
     pub reduces: Vec<TaskState>,
     /// The result of the last completed job (durable).
     pub outcome: JobResult,
-    /// The commands waiting for the current job to end.
+    /// The operation IDs of the commands that wait for the current job to end.
     #[serde(rename = "asked")]
     pub pending_ops: Vec<u64>,
 }
@@ -372,8 +372,9 @@ impl Master {
         true
     }
 
-    /// Repeats unconfirmed copies of the input to the same workers. The copy may have arrived and only its
-    /// confirmation been lost, so choosing other workers could put every replica in one rack.
+    /// Resends unconfirmed copies to the same workers while the input is first being distributed. The copy
+    /// may have arrived and only its confirmation been lost, so choosing other workers could put every
+    /// replica in one rack.
     fn resend_copies(&mut self, fx: &mut NodeEffects<'_>) {
         let mut pending = std::mem::take(&mut self.pending_copies);
         pending.retain(|&(block, to)| !self.is_placed && self.send_copy(block, to, fx));

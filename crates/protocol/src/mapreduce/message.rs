@@ -29,7 +29,8 @@ pub enum Message {
     },
     /// Instructs a worker to delete blocks.
     Drop {
-        /// The heartbeat being answered. A worker that has sent a newer one ignores the request.
+        /// The incarnation and sequence number of the heartbeat being answered. A worker that has sent a
+        /// newer one ignores the request.
         beat: (u32, u32),
         /// The blocks to delete.
         blocks: Vec<BlockId>,
@@ -181,7 +182,7 @@ impl faultscope_core::Timer for Timer {
 /// A user command to the master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Command {
-    /// Requests the word counts. This is the action that triggers a job.
+    /// Requests the word counts, which starts a job unless one is running.
     Count,
 }
 

@@ -7,10 +7,10 @@ use faultscope_core::Note as _;
 use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
 
-/// n1 is the master.
+/// A cluster of the master n1 and its workers.
 type Cluster = test_cluster::TestCluster<MapReduce, JobOracle>;
 
-/// An observer that records disk contents and job results.
+/// An oracle that records disk contents and job results.
 #[derive(Default)]
 struct JobOracle {
     disks: BTreeMap<NodeId, Stable>,

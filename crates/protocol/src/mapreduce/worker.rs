@@ -50,7 +50,7 @@ pub struct ReduceOutput {
     pub counts: Lines,
 }
 
-/// A worker's state.
+/// A worker's stored blocks, running tasks and task output.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Worker {
     /// The boot count (durable).

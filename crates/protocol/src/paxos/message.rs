@@ -124,7 +124,7 @@ impl faultscope_core::Timer for Timer {
     }
 }
 
-/// A command for a client, or directly for a proposer.
+/// A command submitted to a client, or directly to a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {

@@ -10,9 +10,9 @@ use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
 use super::{Acks, NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
-/// The maximum records per fetch response for a follower.
+/// The maximum number of records in a fetch response to a follower.
 const MAX_REPLICA_RECORDS: usize = 50;
-/// The maximum records per fetch response for a consumer (`max.poll.records`).
+/// The maximum number of records in a fetch response to a consumer (`max.poll.records`).
 pub const MAX_POLL_RECORDS: usize = 10;
 
 /// A leader's view of a follower's progress.
@@ -39,7 +39,7 @@ pub struct ProducerState {
     pub next: u32,
     /// The first offset of the open transaction, if any.
     pub open: Option<u64>,
-    /// The number of the last completed transaction.
+    /// The sequence number of the producer's last completed transaction.
     pub ended: u32,
 }
 
@@ -75,7 +75,7 @@ pub struct Replica {
     pub pending_acks: Vec<(u64, NodeId, Message)>,
 }
 
-/// A broker's state.
+/// A broker's partition replicas and its registration with the controller.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Broker {
     /// The boot count.
@@ -84,7 +84,7 @@ pub struct Broker {
     pub version: u32,
     /// The replicas, by partition.
     pub replicas: Vec<Replica>,
-    /// Whether the one-time injected rejection has occurred.
+    /// Whether this broker has already rejected `Params::rejected_value`, which it does only once per boot.
     pub has_refused: bool,
 }
 
@@ -456,7 +456,7 @@ impl Broker {
                 Follower { incarnation, catch_up_offset: follower.catch_up_offset, ..Follower::default() };
         }
         follower.end = follower.end.max(offset);
-        if follower.catch_up_offset.is_some_and(|goal| follower.end >= goal) {
+        if follower.catch_up_offset.is_some_and(|target| follower.end >= target) {
             let is_behind = follower.end < replica.log.end();
             follower.catch_up_offset = is_behind.then(|| replica.log.end());
             match is_behind {

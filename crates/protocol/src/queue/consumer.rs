@@ -55,12 +55,12 @@ pub struct AppState {
     pub offsets: VecMap<TopicPartition, u64>,
 }
 
-/// A consumer's state.
+/// A consumer's group membership, poll loop and application state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Consumer {
     /// The cached leader metadata.
     pub leaders: Leaders,
-    /// The number of metadata requests sent.
+    /// The number of metadata requests sent, used to query brokers round-robin.
     #[serde(rename = "asked")]
     pub metadata_requests: u32,
     /// The member epoch, or 0 if not in the group.
@@ -74,7 +74,7 @@ pub struct Consumer {
     pub phase: Phase,
     /// The batch being processed.
     pub batch: Option<Batch>,
-    /// The pending poll commands, oldest first.
+    /// The operation IDs of the pending poll commands, oldest first.
     pub polls: VecDeque<u64>,
     /// The application state (durable).
     #[serde(rename = "built")]

@@ -21,7 +21,7 @@ pub struct Partition {
     pub isr: VecSet<NodeId>,
     /// The eligible leader replicas (KIP-966), which left the ISR but still hold every committed record.
     pub elr: VecSet<NodeId>,
-    /// The most recently removed leader.
+    /// The last broker to lose leadership. It may be elected if the ISR and the eligible replicas are both empty.
     pub last_leader: Option<NodeId>,
 }
 
@@ -169,7 +169,7 @@ impl Controller {
             isr.remove(&broker);
             partition.set_isr(isr, params);
             if has_restarted {
-                // It may have lost unflushed records.
+                // A restarted broker may have lost unflushed records, so it is no longer eligible.
                 partition.elr.remove(&broker);
             }
             if partition.leader == Some(broker) {

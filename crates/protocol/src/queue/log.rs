@@ -35,14 +35,14 @@ pub struct Record {
     pub epoch: u32,
     /// The producer's node.
     pub client: NodeId,
-    /// The producer id; 0 without idempotence.
+    /// The producer ID, or 0 without idempotence.
     pub producer: u32,
     /// The producer's epoch.
     pub producer_epoch: u32,
     /// The zero-based sequence number per partition, producer and epoch. For a marker, the transaction
     /// number.
     pub sequence: u32,
-    /// The record's ID.
+    /// The record's ID, which retries preserve.
     pub stamp: RecordId,
     /// The payload.
     pub value: u32,

@@ -106,17 +106,17 @@ pub struct Params {
     pub one_topic_each: bool,
     /// The number of producers, which are the first clients. The remaining clients form one consumer group.
     pub producers: u16,
-    /// `acks`
+    /// The replicas that must store a record before it is acknowledged (`acks`).
     pub acks: Acks,
-    /// `min.insync.replicas`
+    /// The minimum ISR size for writes with `acks=all` (`min.insync.replicas`).
     pub min_isr: u8,
-    /// `unclean.leader.election.enable`
+    /// Whether a replica that may lack committed records can be elected (`unclean.leader.election.enable`).
     pub unclean: bool,
-    /// `log.flush.interval.messages=1`: flush each record before acknowledging or serving it.
+    /// Whether brokers flush each record before acknowledging or serving it (`log.flush.interval.messages=1`).
     pub flushes: bool,
-    /// `enable.idempotence`
+    /// Whether producers number their records so that leaders can discard duplicates (`enable.idempotence`).
     pub idempotence: bool,
-    /// `max.in.flight.requests.per.connection`
+    /// The maximum number of records in flight per producer (`max.in.flight.requests.per.connection`).
     pub in_flight: u8,
     /// The number of extra requests prepared ahead of sending (`queue.buffering.backpressure.threshold` in
     /// librdkafka). A rejected record is retried after them. With 0 it is retried first, as in the Java
@@ -128,27 +128,28 @@ pub struct Params {
     pub rejected_value: u32,
     /// Whether producers have a `transactional.id`.
     pub transactions: bool,
-    /// `isolation.level=read_committed`
+    /// Whether records of open and aborted transactions are hidden from consumers
+    /// (`isolation.level=read_committed`).
     pub read_committed: bool,
-    /// `auto.offset.reset=latest`
+    /// Whether a consumer without a committed offset starts at the high watermark (`auto.offset.reset=latest`).
     pub from_latest: bool,
     /// The point at which consumers commit offsets.
     pub commits: CommitMode,
-    /// `broker.heartbeat.interval.ms`, and the consumers' `heartbeat.interval.ms`
+    /// The heartbeat interval of brokers (`broker.heartbeat.interval.ms`) and consumers (`heartbeat.interval.ms`).
     pub heartbeat_us: u64,
-    /// `broker.session.timeout.ms`, and the consumers' `session.timeout.ms`
+    /// The session timeout of brokers (`broker.session.timeout.ms`) and consumers (`session.timeout.ms`).
     pub session_us: u64,
-    /// `replica.lag.time.max.ms`
+    /// The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`).
     pub lag_us: u64,
     /// The retry timeout for fetch requests.
     pub fetch_us: u64,
-    /// `request.timeout.ms`
+    /// The time before an unanswered request is retried (`request.timeout.ms`).
     pub request_us: u64,
-    /// `delivery.timeout.ms`, after which a transaction is aborted
+    /// The time after which a producer aborts its unfinished transaction (`delivery.timeout.ms`).
     pub delivery_us: u64,
-    /// `transaction.timeout.ms`
+    /// The time after which the coordinator aborts an open transaction (`transaction.timeout.ms`).
     pub transaction_us: u64,
-    /// `max.poll.interval.ms`
+    /// The time without a poll after which a consumer leaves its group (`max.poll.interval.ms`).
     pub poll_interval_us: u64,
     /// The time that a consumer spends processing one record.
     pub work_us: u64,
@@ -326,7 +327,7 @@ impl Protocol for Queue {
     fn unshared_bytes(&self, later: &Self) -> usize {
         let (Self::Broker(broker), Self::Broker(later)) = (self, later) else { return 0 };
         let replicas = broker.replicas.iter().zip(&later.replicas);
-        // The disk holds a second version of each log's last records.
+        // Count the records twice, because the durable state holds another version of each log's tail.
         replicas
             .map(|(replica, later)| size_of_val(replica) + 2 * replica.log.unshared_bytes(&later.log))
             .sum()

@@ -15,7 +15,7 @@ pub enum ElectionReason {
     Eligible,
     /// The broker was the last leader, and no replica is known to hold every committed record.
     LedLast,
-    /// The broker is merely alive, and may lack committed records.
+    /// The broker is alive but may lack committed records (unclean election).
     Unclean,
 }
 

@@ -31,9 +31,9 @@ pub enum SendPhase {
 /// A send command that has not completed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PendingSend {
-    /// The operation ID, and the number of times the command has been restarted.
+    /// The attempt's ID: `op` is the operation ID, and `index` the number of restarts so far.
     pub attempt: RecordId,
-    /// The first value.
+    /// The value of the first record. Later records have consecutive values.
     pub value: u32,
     /// The number of records.
     pub count: u32,
@@ -76,7 +76,7 @@ pub struct Producer {
     pub unacked: Vec<PendingRecord>,
     /// The pending commands, oldest first. Transactions run one at a time.
     pub jobs: VecDeque<PendingSend>,
-    /// The number of metadata requests sent.
+    /// The number of metadata requests sent, used to query brokers round-robin.
     #[serde(rename = "asked")]
     pub metadata_requests: u32,
 }
@@ -218,9 +218,9 @@ impl Producer {
             return;
         }
         let (producer, producer_epoch) = self.id.unwrap_or_default();
-        let mut before = VecSet::new();
+        let mut seen_partitions = VecSet::new();
         for pending in self.unacked.iter_mut().take(usize::from(params.in_flight)) {
-            let is_first = before.insert(pending.partition);
+            let is_first = seen_partitions.insert(pending.partition);
             if std::mem::replace(&mut pending.is_sent, true) {
                 continue;
             }
@@ -366,7 +366,7 @@ impl Producer {
             _ => {}
         }
         if std::mem::take(&mut job.should_restart) {
-            // The flaw: assume that the abort succeeded, although the earlier commit may have.
+            // Naive: assume that the abort succeeded, although the earlier commit request may have taken effect.
             job.attempt.index += 1;
             (job.is_commit, job.step) = (true, SendPhase::Starting);
             self.jobs.push_front(job);

@@ -31,7 +31,7 @@ pub enum TransactionState {
 /// The coordinator's record of a producer and its current transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Transaction {
-    /// The producer id.
+    /// The producer ID that the coordinator assigned.
     pub producer: u32,
     /// The producer's epoch.
     pub epoch: u32,

@@ -55,7 +55,7 @@ pub struct PastRead {
 /// The number of reads retained, so that replicas that respond late can still be repaired.
 const MAX_PAST_READS: usize = 6;
 
-/// A client's state.
+/// A client that coordinates its own reads and writes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The boot count (durable).
@@ -281,13 +281,13 @@ impl Operation {
     /// Sends the current request to one fallback server per unresponsive replica.
     fn send_to_fallbacks(&self, fx: &mut NodeEffects<'_>) {
         let (params, key) = (fx.params(), self.command.key());
-        let silent =
+        let unresponsive =
             params.replicas_of(key, &fx.node_config().servers).filter(|&replica| self.is_awaiting(replica));
         let fallbacks =
             params.preference_list(key, &fx.node_config().servers).skip(usize::from(params.replicas));
-        for (silent, stand_in) in silent.zip(fallbacks) {
-            self.send_request(stand_in, Some(silent), fx);
-            fx.note(Note::AskedStandIn { key, silent, stand_in });
+        for (replica, fallback) in unresponsive.zip(fallbacks) {
+            self.send_request(fallback, Some(replica), fx);
+            fx.note(Note::AskedStandIn { key, silent: replica, stand_in: fallback });
         }
     }
 

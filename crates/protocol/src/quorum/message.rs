@@ -47,7 +47,7 @@ impl faultscope_core::Message for Message {
 pub enum Timer {
     /// Retries a client's request, contacting fallback servers if allowed.
     Patience,
-    /// Fails a client's operation.
+    /// Ends a client's operation that has not reached its quorum in time.
     Timeout,
     /// Attempts a hinted handoff.
     Handoff,
@@ -99,7 +99,7 @@ impl faultscope_core::Command for Command {
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Reply {
-    /// The records read.
+    /// The read succeeded. `records` is empty if the key was not found.
     Value { key: u8, records: Records },
     /// W servers acknowledged the write.
     Written { key: u8, items: Vec<u32> },

@@ -51,7 +51,7 @@ rules! {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Versioning {
-    /// One more than the highest version seen. The higher client ID breaks ties.
+    /// One more than the highest version seen. Ties go to the higher client ID.
     #[default]
     Number,
     /// The client's wall-clock time.

@@ -19,7 +19,7 @@ pub enum Note {
     WroteBack { key: u8 },
     /// A client sent a read repair to a stale replica.
     Repaired { key: u8, replica: NodeId },
-    /// A client retried the unresponsive replicas.
+    /// A client resent its request to the replicas that have not responded.
     AskedAgain { key: u8 },
     /// A client contacted a fallback server in place of an unresponsive replica.
     AskedStandIn { key: u8, silent: NodeId, stand_in: NodeId },
@@ -27,7 +27,7 @@ pub enum Note {
     GaveUp { key: u8 },
     /// A fallback server stored a hinted write.
     KeptHint { key: u8, owner: NodeId },
-    /// A fallback server discarded a hint after its owner acknowledged the handoff.
+    /// A fallback server discarded a hint after the intended replica acknowledged the handoff.
     HandedOver { key: u8, owner: NodeId },
     /// A replica deleted a key without keeping a tombstone.
     Forgot { key: u8 },

@@ -44,7 +44,7 @@ impl Serialize for Subtree {
     }
 }
 
-/// A server's state.
+/// A storage server's replicated records and hinted writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
     /// The replicated records, by key.
@@ -230,7 +230,7 @@ fn mix(hash: u32, word: u32) -> u32 {
 }
 
 fn hash_record(seed: u32, record: &Record) -> u32 {
-    let mix_u64 = |hash, mix_u64: u64| mix(mix(hash, mix_u64 as u32), (mix_u64 >> 32) as u32);
+    let mix_u64 = |hash, value: u64| mix(mix(hash, value as u32), (value >> 32) as u32);
     let mut hash = mix(seed, 2_166_136_261);
     let entries = match &record.version {
         Version::Number(time, writer) => &[(*writer, *time)][..],

@@ -17,7 +17,7 @@ pub struct Writer {
 /// The version of a record.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Version {
-    /// A counter or wall-clock timestamp. The higher writer breaks ties.
+    /// A counter or wall-clock timestamp. Ties go to the greater writer.
     Number(u64, Writer),
     /// A vector clock: the number of writes seen from each writer, sorted by writer.
     Vector(Vec<(Writer, u64)>),

@@ -40,7 +40,7 @@ pub struct Client {
     pub last_serial: u64,
     /// The outstanding request, if any.
     pub call: Option<PendingRequest>,
-    /// The commands not yet started, oldest first.
+    /// The commands not yet started, with their operation ids, oldest first.
     pub queue: VecDeque<(u64, Command)>,
     /// The last known leader.
     pub leader_hint: Option<NodeId>,
@@ -139,8 +139,8 @@ impl Client {
         let retries = call.retries + 1;
         let serial =
             if fx.params().is_enabled(Rule::ClientRetry) { call.serial } else { self.allocate_serial(fx) };
-        // Start with a growing stride, because the next server may redirect back to an isolated leader. Then
-        // switch to round-robin, because the strides can miss some servers.
+        // Skip further ahead on each of the first retries, because the next server may redirect back to an
+        // isolated leader. Then switch to round-robin, because skipping can miss some servers.
         let start = if retries as usize <= count {
             servers.iter().position(|&server| server == call.server).unwrap_or(0)
         } else {

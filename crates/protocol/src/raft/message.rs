@@ -189,9 +189,9 @@ pub enum Timer {
     Heartbeat,
     /// The next retry of a client or a joining server (§8).
     Retry,
-    /// The minimum election timeout since the last leader contact (dissertation §4.2.3).
+    /// The end of the minimum election timeout after the last leader contact (dissertation §4.2.3).
     LeaderMemory,
-    /// The time for which a former leader waits for the outcome of the direct command with this operation id.
+    /// A former leader's deadline for learning the outcome of the direct command with this operation id.
     Command(u64),
 }
 
@@ -207,7 +207,8 @@ impl faultscope_core::Timer for Timer {
     }
 }
 
-/// A command for a client, or directly for a server.
+/// A command from the workload or the user. One submitted to a server instead of a client is a *direct
+/// command*, which has no session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
 #[strum(serialize_all = "kebab-case")]

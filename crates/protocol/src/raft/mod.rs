@@ -138,7 +138,7 @@ pub struct Params {
     pub snapshot_after: u32,
     /// The assumed maximum clock drift in parts per million. Leases are shortened accordingly.
     pub drift_bound_ppm: u32,
-    /// The workload issues one membership change per this many commands, or none if 0.
+    /// The number of workload commands per membership change, or 0 for no changes.
     pub change_every: u64,
     /// The number of servers that the workload's membership changes cycle through.
     pub change_among: u16,

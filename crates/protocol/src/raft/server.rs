@@ -63,7 +63,7 @@ pub struct Server {
     pub match_index: VecMap<NodeId, u64>,
     /// The key-value state machine.
     pub values: VecMap<u8, u32>,
-    /// The latest command applied for each client, and its result (§8).
+    /// The serial number and result of each client's latest applied command (§8).
     pub sessions: VecMap<NodeId, (u64, Value)>,
     /// The operation ids of commands that the user submitted directly, by the index of their first entry.
     pub direct: VecMap<u64, u64>,
@@ -145,8 +145,8 @@ impl Server {
         self.persist_if_dirty(fx);
     }
 
-    /// Returns whether this server is a majority on its own. Its state must still be durable before it
-    /// counts, so it sends the response to itself, which waits for the write as a peer's response would.
+    /// Returns whether this server is a majority on its own. Its vote and entries still count only once
+    /// durable, so such a server sends itself a response, which is held until the write completes.
     pub(super) fn is_sole_voter(&self, id: NodeId) -> bool {
         self.config.is_majority(|server| server == id)
     }

@@ -25,7 +25,7 @@ pub struct Snapshot {
     pub last_included_term: u64,
     /// The key-value state machine.
     pub values: VecMap<u8, u32>,
-    /// The clients' sessions.
+    /// The serial number and result of each client's latest applied command.
     pub sessions: VecMap<NodeId, (u64, Value)>,
     /// The configuration as of `last_included_index`.
     pub config: MembershipConfig,

@@ -197,7 +197,7 @@ fn leader_steps_down_on_higher_term() {
     assert_eq!((cluster.server(1).role, cluster.server(1).current_term), (Role::Follower, 2));
 }
 
-/// Figure 8 of the paper, step by step.
+/// Reproduces Figure 8 of the paper step by step.
 #[test]
 fn figure_8_old_term_entry_commits_only_in_flawed_variant() {
     for (variant, commits) in [(Params::PAPER, false), (without(Params::PAPER, Rule::Leaders4), true)] {
@@ -481,10 +481,10 @@ fn lease_expires_on_leader_clock_and_voters_honor_it() {
 fn lease_ends_before_fastest_voter_times_out() {
     assert_eq!(lease_us(150_000, 0), 150_000);
     for drift in [1, 50_000, 500_000, 999_999, 1_000_000, u32::MAX] {
-        let (lease, whole, drift) = (u128::from(lease_us(150_000, drift)), 1_000_000, u128::from(drift));
-        // In real time, the slowest leader takes lease / (1 - drift) and the fastest voter timeout / (1 +
-        // drift).
-        assert!(lease * (whole + drift) <= 150_000 * whole.saturating_sub(drift), "{drift}");
+        let (lease, million, drift) = (u128::from(lease_us(150_000, drift)), 1_000_000, u128::from(drift));
+        // In real time, the slowest leader's lease lasts `lease / (1 - drift)`, and the fastest voter times
+        // out after `timeout / (1 + drift)`.
+        assert!(lease * (million + drift) <= 150_000 * million.saturating_sub(drift), "{drift}");
     }
 }
 

@@ -25,7 +25,8 @@ pub struct BranchStorage {
     /// The latest known incarnation of each peer.
     #[serde(rename = "lives")]
     pub peer_incarnations: VecMap<NodeId, u32>,
-    /// The peers that have not acknowledged a rollback, each with the lowest sent total restored since.
+    /// The peers that have not acknowledged a rollback, each with the lowest sent total that an
+    /// unacknowledged rollback restored.
     #[serde(rename = "undone")]
     pub unacked_rollbacks: VecMap<NodeId, u32>,
     /// The highest checkpoint number seen, so that none is reused.
@@ -58,7 +59,7 @@ pub struct CheckpointRound {
     pub reports: VecMap<NodeId, CheckpointReport>,
 }
 
-/// A branch's state.
+/// A bank branch: its account, its checkpoints and the progress of the checkpointing protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct BankBranch {
     /// The current application state.
@@ -339,8 +340,8 @@ impl BankBranch {
 
     /// Takes an uncoordinated checkpoint and treats it as permanent.
     ///
-    /// With message logging it is, so older checkpoints and the log are discarded. Otherwise a cascading
-    /// rollback may still need the older ones.
+    /// With message logging it is never rolled back, so older checkpoints and the log are discarded.
+    /// Otherwise a cascading rollback may still need the older ones.
     fn take_independent_checkpoint(&mut self, fx: &mut NodeEffects<'_>) {
         let number = self.saved.newest + 1;
         self.push_checkpoint(self.new_checkpoint(number));

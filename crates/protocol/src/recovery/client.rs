@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::message::{Message, Order, Reply, Timer};
 use super::{NodeEffects, RecoveryNode, Stable};
 
-/// A client's state.
+/// A client at a cash machine, with its queued orders and the cash it has withdrawn.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The number of orders issued, which is also the number of the latest.

@@ -49,7 +49,8 @@ pub struct CheckpointReport {
     pub incarnations: VecMap<NodeId, u32>,
     /// The balance in the checkpoint.
     pub balance: u32,
-    /// This branch's contribution to the money in flight. Only the sum over all branches is meaningful.
+    /// This branch's contribution to the money in flight, which may be negative. Only the sum over all
+    /// branches is meaningful.
     #[serde(rename = "moving")]
     pub in_flight: i32,
 }
@@ -63,7 +64,7 @@ pub enum Message {
     Order { number: u32, order: Order },
     /// A branch's response: executed, or refused for insufficient funds. No rollback can invalidate it.
     Answer { number: u32, is_done: bool },
-    /// A transfer to another branch, sent after checkpoint number `behind`.
+    /// A transfer to another branch. `behind` is the highest checkpoint number that the sender has seen.
     Money { life: u32, behind: u32, amount: u32, total: u32 },
     /// An acknowledgement of transfers. `of` is the incarnation of the branch being acknowledged.
     Received { life: u32, of: u32, total: u32 },

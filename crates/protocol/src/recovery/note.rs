@@ -26,7 +26,7 @@ pub enum Note {
     /// The branch rolled back to this checkpoint, discarding `gone` later ones.
     #[strum(serialize = "went back")]
     WentBack { number: u32, gone: u32 },
-    /// The branch holds money whose sending was rolled back.
+    /// The branch detected an orphan message: it has received a transfer that the sender rolled back.
     Orphan { from: NodeId, amount: u32 },
     /// The branch ignored a message from an earlier incarnation.
     Ignored { from: NodeId },

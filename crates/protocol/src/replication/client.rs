@@ -37,11 +37,11 @@ pub struct Client {
     pub serial: u32,
     /// The highest epoch seen.
     pub epoch: u32,
-    /// The presumed primary. Requests go to n1 if it is unknown.
+    /// The presumed primary. Writes go to n1 if it is unknown.
     pub primary: Option<NodeId>,
     /// The operation in progress.
     pub call: Option<Operation>,
-    /// The queued commands, oldest first.
+    /// The queued commands, with their operation IDs, oldest first.
     pub queue: VecDeque<(u64, Command)>,
     /// The server and result of the last read, until the next operation starts.
     #[serde(rename = "found")]
@@ -65,7 +65,7 @@ impl Client {
             Input::Command { op, body: Command::Cancel } => self.cancel(op, fx),
             Input::Command { op, body: Command::Handover } => fx.reply(op, Reply::WrongRole),
             Input::Command { op, body: Command::Read { at } }
-                if !fx.params().servers().any(|it| it == at) =>
+                if !fx.params().servers().any(|id| id == at) =>
             {
                 fx.reply(op, Reply::WrongRole);
             }

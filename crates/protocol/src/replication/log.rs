@@ -28,7 +28,7 @@ impl Serialize for Write {
     }
 }
 
-/// A record of the log.
+/// A log record, which holds a client's write or marks the start of an epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Record {
     /// The epoch in which a primary appended the record.
@@ -46,7 +46,7 @@ pub struct Position {
     pub lsn: u64,
 }
 
-/// Records by LSN. Clones share storage.
+/// A server's log: its records, keyed by LSN. Clones share storage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Log(PersistentMap<u64, Record>);
@@ -98,8 +98,8 @@ impl Log {
         }
     }
 
-    /// Returns the highest LSN up to `other` whose epoch is not later than that of `other`. Two logs can
-    /// agree only up to there.
+    /// Returns the highest LSN at which this log could match a log that ends at `other`: that of the last
+    /// record whose LSN and epoch do not exceed those of `other`.
     pub(crate) fn last_possible_match(&self, other: Position) -> u64 {
         let mut lsn = other.lsn.min(self.end());
         while lsn > 0 && self.position_at(lsn).epoch > other.epoch {

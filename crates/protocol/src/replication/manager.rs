@@ -143,7 +143,7 @@ impl Manager {
         if fx.params().is_enabled(Rule::Fence) {
             self.announce_primary(None, fx);
         } else {
-            // Like Redis Sentinel, leave the old primary alone for a while.
+            // Like Redis Sentinel, demote the old primary only after a delay.
             self.announce_primary(self.old_primary, fx);
             fx.set_timer(Timer::Demote, fx.params().demote_us);
         }

@@ -136,7 +136,7 @@ pub enum Timer {
     Apply,
     /// Retransmits unconfirmed records.
     Resend,
-    /// The semi-synchronous timeout.
+    /// The primary's deadline for confirmations, after which it falls back to asynchronous replication.
     Degrade,
     /// Requests the next snapshot.
     Pull,
@@ -181,7 +181,7 @@ pub enum Command {
     Cancel,
     /// Makes the manager switch from a healthy primary to a standby.
     Handover,
-    /// Issues the write that the client has just cancelled again, with the same ID.
+    /// Reissues the write that the client has just cancelled, with the same ID.
     Retry,
 }
 

@@ -87,7 +87,7 @@ pub struct Params {
     pub without: DisabledRules,
     /// The number of standbys. n1 is the initial primary, and the manager is numbered after the standbys.
     pub standbys: u16,
-    /// The number of standbys that must confirm a write, capped at the number that can.
+    /// The number of standbys that must confirm a write, capped at the number whose confirmations count.
     pub wait_for: u16,
     /// The number of standbys, lowest IDs first, whose confirmations count. The rest replicate
     /// asynchronously.
@@ -102,7 +102,7 @@ pub struct Params {
     pub mode: ReplicationMode,
     /// The time that a standby takes to apply a record.
     pub apply_us: u64,
-    /// The inverse probability that a busy standby takes ten times as long to apply a record; 0 for never.
+    /// On average, one in this many records takes a busy standby ten times as long to apply; 0 for never.
     pub busy_one_in: u32,
     /// The time that a semi-synchronous primary waits before falling back to asynchronous replication.
     pub degrade_us: u64,

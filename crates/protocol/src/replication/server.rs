@@ -27,9 +27,9 @@ pub struct LatestClientWrite {
 pub struct StandbyProgress {
     /// Whether the standby has responded in this epoch.
     pub is_known: bool,
-    /// The last LSN sent.
+    /// The last LSN sent to the standby.
     pub sent: u64,
-    /// The last LSN received.
+    /// The last LSN that the standby has received.
     pub written: u64,
     /// The last LSN flushed to disk.
     pub flushed: u64,
@@ -181,7 +181,7 @@ impl Server {
         let row = match self.rows.get(&client).copied() {
             // A delayed duplicate of an earlier write.
             Some(row) if row.write > write => return,
-            // A retry that changes nothing has no record of its own to wait for.
+            // Deliberately flawed: the retry changes nothing, so it is acknowledged without waiting for standbys.
             Some(row) if row.write == write && !is_waiting && !fx.params().is_enabled(Rule::RetryWaits) => {
                 fx.note(Note::AlreadyStored { write });
                 return fx.send(client, Message::Written { write, is_local: false });
@@ -220,7 +220,8 @@ impl Server {
         if fx.params().mode == ReplicationMode::Pull {
             return;
         }
-        let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&standby)) else {
+        let Some(progress) = self.leading.as_mut().and_then(|leading| leading.standbys.get_mut(&standby))
+        else {
             return;
         };
         let prev = self.log.position_at(progress.sent);
@@ -261,7 +262,9 @@ impl Server {
     }
 
     fn on_ack(&mut self, from: NodeId, reported: StandbyProgress, fx: &mut NodeEffects<'_>) {
-        let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
+        let Some(progress) = self.leading.as_mut().and_then(|leading| leading.standbys.get_mut(&from)) else {
+            return;
+        };
         *progress = StandbyProgress {
             is_known: true,
             sent: progress.sent.max(reported.sent),
@@ -278,7 +281,9 @@ impl Server {
     /// Resumes replication from the last record that the standby's log may share with the primary's.
     fn on_missing(&mut self, from: NodeId, last: Position, fx: &mut NodeEffects<'_>) {
         let common = self.log.last_possible_match(last);
-        let Some(progress) = self.leading.as_mut().and_then(|it| it.standbys.get_mut(&from)) else { return };
+        let Some(progress) = self.leading.as_mut().and_then(|leading| leading.standbys.get_mut(&from)) else {
+            return;
+        };
         progress.sent = common;
         self.send_records(from, fx);
     }
@@ -474,7 +479,6 @@ impl Server {
         self.send_ack(self.written, fx);
     }
 
-    // -------------------------------------------------------------------------------------------------------------
     // Failover
 
     /// Reports the log position, first fencing earlier epochs so that the report stays accurate.
@@ -506,7 +510,7 @@ impl Server {
     }
 }
 
-/// Schedules the application of the next record.
+/// Sets the timer for applying the next record, with a tenfold delay if the standby is busy.
 fn schedule_apply(fx: &mut NodeEffects<'_>) {
     let (apply_us, one_in) = (fx.params().apply_us, fx.params().busy_one_in);
     let is_busy = one_in > 0 && fx.choose("busy", one_in) == 0;

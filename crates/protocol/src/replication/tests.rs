@@ -129,7 +129,7 @@ fn old_primary_rewinds_divergent_records() {
     );
 }
 
-/// Models MySQL's timeout (10 s by default), followed by the standby's return.
+/// Models MySQL's semi-synchronous timeout (10 s by default), after which the standbys catch up.
 #[test]
 fn semi_sync_primary_degrades_silently() {
     let params = Params { without: without_rule(Rule::KeepWaiting), ..Params::default() };

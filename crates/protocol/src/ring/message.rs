@@ -23,7 +23,7 @@ pub struct Version {
 /// A value with its version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Item {
-    /// The value's version.
+    /// The version, which decides between two copies of a key.
     pub stamp: Version,
     /// The payload.
     pub value: u64,
@@ -44,7 +44,7 @@ pub enum Message {
     Get {
         /// The request ID, echoed in the response.
         request: u64,
-        /// The client's view.
+        /// The client's view number.
         view: u64,
         /// The key to read.
         key: u32,
@@ -53,7 +53,7 @@ pub enum Message {
     Put {
         /// The request ID, echoed in the response.
         request: u64,
-        /// The client's view.
+        /// The client's view number.
         view: u64,
         /// The key to write.
         key: u32,
@@ -71,7 +71,7 @@ pub enum Message {
     Missing {
         /// The request ID.
         request: u64,
-        /// The replica's view.
+        /// The replica's view number.
         view: u64,
     },
     /// Responds to [`Message::Put`] once the write is durable on the whole write set.
@@ -88,7 +88,7 @@ pub enum Message {
     },
     /// Forwards a write from its coordinating replica to another replica.
     Replicate {
-        /// The sender's view.
+        /// The sender's view number.
         view: u64,
         /// The key to write.
         key: u32,
@@ -97,7 +97,7 @@ pub enum Message {
     },
     /// Responds to [`Message::Replicate`] once that version or a newer one is durable.
     ReplicateAck {
-        /// The replica's view.
+        /// The replica's view number.
         view: u64,
         /// The key written.
         key: u32,
@@ -106,14 +106,14 @@ pub enum Message {
     },
     /// Migrates a batch of keys.
     Transfer {
-        /// The sender's view.
+        /// The sender's view number.
         view: u64,
         /// The keys and their items, in ring order.
         items: Vec<(u32, Item)>,
     },
     /// Responds to [`Message::Transfer`] once the batch is durable.
     TransferAck {
-        /// The receiver's view.
+        /// The receiver's view number.
         view: u64,
         /// The keys of the batch.
         keys: Vec<u32>,
@@ -131,7 +131,7 @@ pub enum Message {
     },
     /// Reports a node's progress to the coordinator.
     RingViewAck {
-        /// The view that the node has persisted.
+        /// The number of the view that the node has persisted.
         view: u64,
         /// Whether all the node's key transfers in that view have been acknowledged.
         copied: bool,
@@ -225,8 +225,8 @@ impl faultscope_core::Command for Command {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RejectReason {
-    /// The command is for another role: reads and writes for clients, `Remove` for the coordinator, the rest
-    /// for servers.
+    /// The command was sent to the wrong role. Clients accept reads and writes, servers accept `Join` and
+    /// `Leave`, and only the coordinator accepts `Remove`.
     WrongNode,
     /// The node is neither a member nor joining.
     NotAMember,
@@ -275,7 +275,7 @@ pub enum Reply {
     },
     /// The membership change completed.
     Changed {
-        /// The view in which it completed.
+        /// The number of the view in which the change completed.
         view: u64,
     },
     /// The command was rejected.

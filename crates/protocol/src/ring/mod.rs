@@ -37,9 +37,9 @@
 //!
 //! # Naive placement
 //!
-//! With mod-n, mod-360 and off-by-ring, a change moves nearly all keys, mostly between existing nodes. Like
-//! caches that use these schemes, nodes switch reads to the new placement immediately ([`Phase::Move`]), so
-//! reads miss until the keys arrive: a cache stampede.
+//! With mod-n, mod-360, off-by-ring and by-position, a change can move nearly all keys, mostly between
+//! existing nodes. Like caches that use these schemes, nodes switch reads to the new placement immediately
+//! ([`Phase::Move`]), so reads miss until the keys arrive: a cache stampede.
 //!
 //! # Scheduled changes and keys
 //!
@@ -238,9 +238,9 @@ pub enum Ring {
 /// The durable state of a node, which is empty on first boot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
-    /// The part used by a storage node.
+    /// A storage node's durable state, or `None` for a client or before the first write.
     pub store: Option<StableStore>,
-    /// The part used by a client.
+    /// A client's durable state. Storage nodes leave it at its default.
     pub client: StableClient,
 }
 

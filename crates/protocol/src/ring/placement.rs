@@ -386,7 +386,7 @@ impl Placement {
         Self { scheme, nodes, points, bounded: BoundedAssignment::default() }
     }
 
-    /// Loads the keys at `positions`. This affects only [`Algorithm::BoundedLoad`].
+    /// Assigns the keys at `positions` to nodes, in order. This affects only [`Algorithm::BoundedLoad`].
     pub fn with_keys(mut self, positions: &[u64]) -> Self {
         self.bounded = self.assign_bounded(positions);
         self
@@ -664,7 +664,8 @@ impl BalanceStats {
     }
 }
 
-/// Computes √(n Σx² / (Σx)² − 1) in millionths, scaling large loads down to fit in 128 bits.
+/// Computes the coefficient of variation, √(n Σx² / (Σx)² − 1), in millionths, scaling large loads down to
+/// fit in 128 bits.
 fn variation_ppm(loads: &[u64], total: u128) -> u64 {
     let shift = (128 - total.leading_zeros()).saturating_sub(32);
     let scaled: Vec<u128> = loads.iter().map(|&load| u128::from(load) >> shift).collect();

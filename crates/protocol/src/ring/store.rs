@@ -268,7 +268,7 @@ impl Store {
         }
     }
 
-    /// Stores each item that is newer than the local copy, and returns how many were.
+    /// Stores each item that is newer than the local copy, and returns the number stored.
     fn merge_items(&mut self, items: impl IntoIterator<Item = (u32, Item)>) -> u32 {
         let mut merged = 0;
         for (key, item) in items {
@@ -314,7 +314,7 @@ impl Store {
     }
 
     fn on_transfer(&mut self, from: NodeId, view: u64, items: Vec<(u32, Item)>, fx: &mut NodeEffects<'_>) {
-        // Require the same view: a stale node could drop the keys on adopting an intermediate one.
+        // Require the same view: a node that is behind could drop the keys when it adopts an intermediate view.
         if !self.check_view(from, view, fx) {
             return;
         }
@@ -345,7 +345,7 @@ impl Store {
         }
     }
 
-    /// Drops the keys that this node does not replicate.
+    /// Drops the keys that this node does not replicate, and returns how many there were.
     fn drop_unowned_keys(&mut self, own_id: NodeId) -> u32 {
         let is_unowned = |key: &u32| !self.view.new_replicas(*key).contains(&own_id);
         let unowned: Vec<u32> = self.items.keys().copied().filter(is_unowned).collect();
@@ -554,7 +554,8 @@ impl Store {
         self.view.change().is_some_and(|change| change.node == own_id)
     }
 
-    /// Returns a long interval, since polling only backs up the coordinator's own retransmissions.
+    /// Returns the polling interval. It is long because polling only backs up the coordinator's own
+    /// retransmissions.
     fn membership_retry_us(&self, fx: &NodeEffects<'_>) -> u64 {
         fx.params().retry_us().saturating_mul(4)
     }

@@ -70,10 +70,10 @@ impl TestOracle<Ring> for ReadOracle {
 
 const RELIABLE: Network =
     Network { latency_us: 20_000, tail_latency_us: 20_000, loss_percent: 0, duplicate_percent: 0 };
-/// Delays one message in ten long enough to arrive in a later view.
+/// A lossy network that delays one message in ten long enough for it to arrive in a later view.
 const FAULTY: Network =
     Network { tail_latency_us: 1_500_000, loss_percent: 8, duplicate_percent: 8, ..RELIABLE };
-/// Step weights with client load only. A step is taken every 10 ms.
+/// Step weights that generate client load but no faults. A step is taken every 10 ms.
 const NO_FAULTS: &[(u64, ChaosStep)] = &[(1, ChaosStep::SubmitCommand)];
 const RANDOM_FAULTS: &[(u64, ChaosStep)] = &[
     (55, ChaosStep::SubmitCommand),
@@ -267,7 +267,7 @@ fn standbys_hold_no_keys_until_they_join() {
     assert_eq!(cluster.finished_changes().len(), 2);
 }
 
-/// This also applies to a node that was last when it asked to leave.
+/// A queued leave is also rejected if another node joins first, so that the leaving node is no longer last.
 #[test]
 fn jump_lets_only_the_last_node_leave() {
     let rejected = Reply::Refused { why: RejectReason::NotTheLast };

@@ -93,7 +93,7 @@ pub struct Membership {
     pub slots: SlotTable,
 }
 
-/// The last slot and owner of each contiguous slot range.
+/// The assignment of hash slots, as the last slot and the owner of each contiguous range.
 ///
 /// Empty if the algorithm has no slots or the initial assignment still applies. An empty table does not
 /// affect a run's fingerprint.
@@ -471,7 +471,7 @@ pub(super) fn key_position(scheme: PlacementScheme, key: u32) -> u64 {
     static UNMIXED: Blocks = [const { OnceLock::new() }; BLOCKS];
     static SLOTS: Blocks = [const { OnceLock::new() }; BLOCKS];
 
-    // Mod-n shares the ring's cache, so it must hash every key of a block.
+    // Mod-n shares the ring's cache, so force hashing even for the decimal keys in a block.
     let compute =
         |key: u32| PlacementScheme { hashed_keys: true, ..scheme }.position(&key_name(key), key_index(key));
     if scheme.proxy != Proxy::None {

@@ -12,7 +12,7 @@ use super::{NodeEffects, ORDER_SERVICE, Order, Saga};
 pub struct Client {
     /// Sequence number of the latest order.
     pub last: u32,
-    /// Number of trips booked and not returned.
+    /// Number of trips booked and not yet returned for a refund.
     pub trips: u32,
     /// The order awaiting its outcome, if any.
     pub open: Option<Order>,

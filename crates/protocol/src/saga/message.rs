@@ -20,7 +20,7 @@ pub enum StepAction {
     Confirm,
     /// Release the reservation.
     Cancel,
-    /// Hand the order to the first service as an event and wait for the chain to finish.
+    /// Send the order to the first service as an event and wait for the services to run the remaining steps.
     Publish,
 }
 
@@ -69,7 +69,7 @@ pub enum StepResult {
     Failed,
 }
 
-/// A message between nodes.
+/// A message between clients, the order service and the services that run an order's steps.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Message {
@@ -201,7 +201,7 @@ pub enum Reply {
     NoTrip,
     /// The service's current balance.
     Balance(i32),
-    /// The new value was applied.
+    /// The stock or the number of injected failures was set.
     Set,
     /// The node's role does not support the command.
     WrongRole,

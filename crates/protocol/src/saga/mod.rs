@@ -4,9 +4,9 @@
 //! No locks are held between steps. If a step is rejected, compensating transactions undo the earlier ones.
 //! Intermediate states are visible, so a saga gives up isolation.
 //!
-//! [`CoordinationStyle`] selects how steps are coordinated: by a central order service (orchestration), by events between
-//! services (choreography), by reserving first (try-confirm-cancel, TCC), or by eventual delivery of steps
-//! that cannot be rejected after payment (outbox).
+//! [`CoordinationStyle`] selects how steps are coordinated: by a central order service (orchestration), by
+//! events between services (choreography), by reserving first (try-confirm-cancel, TCC), or by eventual
+//! delivery of steps that cannot be rejected after payment (outbox).
 //!
 //! Sources: Garcia-Molina and Salem, "Sagas" (1987); Pritchett, "BASE: An Acid Alternative" (2008); the
 //! Apache Seata documentation (TCC mode).
@@ -190,11 +190,11 @@ impl Serialize for Order {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Saga {
-    /// Takes orders.
+    /// The order service, which logs each order and its outcome.
     Orders(OrderService),
-    /// Holds an account and executes one step of each order.
+    /// The payment service or a seller, which holds an account and executes one step of each order.
     Service(Service),
-    /// Books and returns trips.
+    /// A client, which books and returns trips.
     Client(Client),
 }
 

@@ -167,8 +167,8 @@ impl OrderService {
         progress.pending.remove(index);
         match action {
             _ if !progress.pending.is_empty() => {
-                // A step that times out is compensated with those before it, so the log must never be behind the
-                // step that was last requested.
+                // A step that times out is compensated with those before it, so the write is forced before
+                // the next step is requested.
                 self.persist(action == StepAction::Execute && fx.params().step_timeout_us.is_some(), fx);
                 if !action.is_parallel() {
                     self.start_action(order, fx);

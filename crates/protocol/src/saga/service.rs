@@ -35,7 +35,7 @@ pub struct AccountEntry {
 /// An event in the outbox, resent until acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct OutboxEvent {
-    /// The receiver.
+    /// The node that the event is sent to.
     pub to: NodeId,
     /// True if the step was applied; false if it was rejected or compensated.
     pub is_done: bool,

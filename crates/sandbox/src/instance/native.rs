@@ -20,7 +20,7 @@ static MODULE: LazyLock<Result<Module, Trap>> = LazyLock::new(|| {
 pub(crate) struct Instance {
     store: Store<()>,
     memory: Memory,
-    /// Each [`Export`] and its number of results.
+    /// Each exported function and its number of results, indexed by [`Export`].
     functions: Vec<(Func, usize)>,
 }
 

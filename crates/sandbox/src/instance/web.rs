@@ -26,7 +26,7 @@ pub(super) async fn load() -> Result<(), LoadError> {
 /// An instance with its own memory.
 pub(crate) struct Instance {
     memory: WebAssembly::Memory,
-    /// Each [`Export`].
+    /// The exported functions, indexed by [`Export`].
     functions: Vec<Function>,
 }
 

@@ -13,7 +13,8 @@ use roxmltree::Document;
 
 use crate::strategies::{points, scenes, strings};
 
-/// Checks `property` on random scenes, each with a value from `inputs`. The property may count what it saw.
+/// Checks `property` on random scenes, each with a value from `inputs`. It is `FnMut` so that it can count the
+/// cases covered.
 fn for_each_scene<S: Strategy>(inputs: S, property: impl FnMut(&Scene, S::Value)) {
     let property = RefCell::new(property);
     proptest!(proptest_config(1_200), |(scene in scenes(), input in inputs)| property.borrow_mut()(&scene, input));
@@ -26,7 +27,8 @@ fn svg_is_well_formed_and_deterministic() {
         let options = SvgOptions { use_css_variables, id_prefix: &id, ..SvgOptions::default() };
         let text = svg(scene, Theme::Dark, &options);
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        // The root, title and background; the three elements of the hatch pattern; and the marks.
+        // At most three elements for the root, title and background, three for the hatch pattern, and two per
+        // mark.
         let visible = scene.marks().filter(|mark| mark.style.is_visible()).count();
         assert!(document.descendants().filter(roxmltree::Node::is_element).count() <= 3 + 3 + 2 * visible);
         assert_eq!(text, svg(&scene.clone(), Theme::Dark, &options));

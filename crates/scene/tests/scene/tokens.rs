@@ -9,7 +9,7 @@ use faultscope_scene::{FontFamily, Theme, theme};
 
 const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/tokens.css");
 
-/// The opening of each block of colours, with its theme.
+/// The text that opens each CSS block of colours, and the theme that the block defines.
 const COLOR_BLOCKS: [(&str, Theme); 3] = [
     (":root,\n[data-theme=\"light\"] {", Theme::Light),
     (":root:not([data-theme=\"light\"]) {", Theme::Dark),

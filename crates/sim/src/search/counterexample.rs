@@ -68,8 +68,8 @@ impl Search {
         }
     }
 
-    /// Trims the actions after the triggering step, such as write completions that follow the last
-    /// transition.
+    /// Builds a counterexample without the actions after the triggering step, such as write completions that
+    /// follow the last transition.
     fn trim(&self, id: &'static str, actions: &[(Action, u32)], interval_us: u64) -> Counterexample {
         let mut best = self.replay(id, actions, interval_us);
         for len in (1..actions.len()).rev() {

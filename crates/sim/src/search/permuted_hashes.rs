@@ -36,7 +36,7 @@ impl PermutedHashes {
     /// Estimates the bytes not shared with other states.
     pub(super) fn unshared_bytes(&self) -> usize {
         let rows = self.nodes.len() + self.messages.len() + self.commands.len() + self.properties.len();
-        // A state typically has about two rows of its own.
+        // A transition typically rehashes about two components; the other rows are shared with the parent.
         rows * size_of::<(u64, HashPerPermutation)>() + 2 * self.permutations.count() * size_of::<u64>()
     }
 

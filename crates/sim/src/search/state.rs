@@ -72,7 +72,7 @@ enum BudgetKind {
     Command,
 }
 
-/// The budget used on a path, indexed by [`BudgetKind`].
+/// The number of transitions on a path that were charged to each budget, indexed by [`BudgetKind`].
 type BudgetUsage = [u32; 6];
 
 fn budgets(bounds: &Bounds) -> [Option<u32>; 6] {
@@ -300,12 +300,12 @@ impl State {
                 transitions.push(Transition { action, budget });
             }
         };
-        for (name, is_up) in self.world.deliverable_messages(&self.message_digests) {
+        for (id, is_up) in self.world.deliverable_messages(&self.message_digests) {
             if is_up {
-                push(Action::Deliver(name), None);
+                push(Action::Deliver(id), None);
             }
-            push(Action::Drop(name), Some(BudgetKind::Drop));
-            push(Action::Duplicate(name), Some(BudgetKind::Duplicate));
+            push(Action::Drop(id), Some(BudgetKind::Drop));
+            push(Action::Duplicate(id), Some(BudgetKind::Duplicate));
         }
         let down = self.world.nodes().filter(|node| node.status == Status::Down).count();
         let may_crash = down < bounds.max_down as usize;
@@ -449,9 +449,9 @@ impl State {
 // Heap sizes cannot be measured through trait objects, so these estimates were fitted to the labs' process
 // memory.
 
-/// The estimated size of a monitor's state.
+/// The estimated size of a monitor's state, in bytes.
 const MONITOR_BYTES: u32 = 3_072;
-/// The estimated size of a message body.
+/// The estimated size of a message body, in bytes.
 const BODY_BYTES: u32 = 192;
 
 fn property_hash(property: &Property) -> u64 {
@@ -476,7 +476,7 @@ fn property_evidence(property: &Property) -> Option<Evidence> {
 /// Returns the node whose state machine the action may run.
 fn affected_node(action: &Action) -> Option<NodeId> {
     match action {
-        Action::Deliver(name) => Some(name.to),
+        Action::Deliver(id) => Some(id.to),
         action => action.node(),
     }
 }

@@ -1,10 +1,10 @@
 //! Symmetry reduction: explores only one of the states that differ by a permutation of interchangeable nodes.
 //!
-//! A state is hashed under every permutation and identified by the minimum hash. These hashes are computed
-//! from JSON: a string that is exactly a node id is permuted, objects are unordered, and an array of only
-//! node ids is a set. States with the same key are equivalent, barring hash collisions. Any other array that
-//! differs only in order enlarges the search but does not make it unsound. States themselves are never
-//! permuted, so every path remains a valid run.
+//! A state is hashed under every permutation and identified by the minimum hash. These hashes are computed from
+//! JSON: a string that is exactly a node id is permuted, objects are unordered, and an array of only node ids is a
+//! set. States with the same minimum are equivalent, barring hash collisions. Any other array that differs only in
+//! order enlarges the search but does not make it unsound. States themselves are never permuted, so every path
+//! remains a valid run.
 
 use std::sync::Arc;
 

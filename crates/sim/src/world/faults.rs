@@ -37,7 +37,7 @@ pub enum ActiveFault {
     Clock(NodeId),
     /// A processor is slow.
     Processor(NodeId),
-    /// The run's own config loses messages, which no repair undoes.
+    /// The run's config itself specifies message loss, which no repair action removes.
     Lossy,
 }
 
@@ -72,7 +72,7 @@ impl World {
         }
     }
 
-    /// Returns the nodes in a 0-based zone.
+    /// Returns the nodes in the zone with this 0-based index.
     pub fn nodes_in_zone(&self, zone: u16) -> impl Iterator<Item = &Node> {
         self.nodes().filter(move |node| node.zone == zone)
     }
@@ -88,7 +88,7 @@ impl World {
             parts.push(Action::Restore);
         }
         parts.extend(faults.iter().filter_map(|fault| match *fault {
-            ActiveFault::Held(name) => Some(Action::Release(name)),
+            ActiveFault::Held(id) => Some(Action::Release(id)),
             ActiveFault::Paused(node) => Some(Action::Resume(node)),
             ActiveFault::Down(node) => Some(Action::Restart(node)),
             _ => None,
@@ -174,21 +174,21 @@ impl World {
             Action::Automatic if self.is_manual() => self.resume_automatic_scheduling(),
             Action::Automatic => {}
             Action::Load(node) => self.issue_workload_now(*node, step, effects),
-            Action::Drop(name) => self.with_message(*name, |world, slot| world.drop_message(slot, step)),
-            Action::Hold(name) => self.with_message(*name, |world, slot| {
+            Action::Drop(id) => self.with_message(*id, |world, slot| world.drop_message(slot, step)),
+            Action::Hold(id) => self.with_message(*id, |world, slot| {
                 if let Some(in_flight) = world.messages_in_flight.get_mut(slot) {
                     in_flight.held = true;
                     world.messages_in_flight.bump_generation(slot);
                 }
             }),
-            Action::Release(name) => self.with_message(*name, Self::release),
-            Action::Deliver(name) => {
-                self.with_message(*name, |world, slot| world.deliver_now(slot, step, effects));
+            Action::Release(id) => self.with_message(*id, Self::release),
+            Action::Deliver(id) => {
+                self.with_message(*id, |world, slot| world.deliver_now(slot, step, effects));
             }
             Action::Delay { message, by_us } => {
                 self.with_message(*message, |world, slot| world.delay(slot, *by_us));
             }
-            Action::Duplicate(name) => self.with_message(*name, |world, slot| {
+            Action::Duplicate(id) => self.with_message(*id, |world, slot| {
                 if let Some(in_flight) = world.messages_in_flight.get_mut(slot).cloned() {
                     world.transmit_duplicate(&in_flight);
                 }
@@ -513,8 +513,8 @@ impl World {
         }
     }
 
-    fn with_message(&mut self, name: MessageId, apply: impl FnOnce(&mut Self, u32)) {
-        if let Some(slot) = self.messages_in_flight.find(name.from, name.to, name.ordinal) {
+    fn with_message(&mut self, id: MessageId, apply: impl FnOnce(&mut Self, u32)) {
+        if let Some(slot) = self.messages_in_flight.find(id.from, id.to, id.ordinal) {
             apply(self, slot);
         }
     }

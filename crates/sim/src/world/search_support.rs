@@ -92,8 +92,8 @@ impl World {
         let mut deliverable: Vec<(MessageId, bool)> = heads
             .into_iter()
             .map(|(_, message)| {
-                let name = MessageId { from: message.from, to: message.to, ordinal: message.ordinal };
-                (name, self.status(message.to) == Status::Up)
+                let id = MessageId { from: message.from, to: message.to, ordinal: message.ordinal };
+                (id, self.status(message.to) == Status::Up)
             })
             .collect();
         sort(&mut deliverable);
@@ -108,7 +108,7 @@ impl World {
             && self.config.factory.workload_delay_us(node.workload_issued).is_some()
     }
 
-    /// The size of one message slot.
+    /// The size of one message slot, in bytes.
     pub(crate) const MESSAGE_SLOT_BYTES: usize = size_of::<Option<InFlightMessage>>();
 
     /// Returns whether links deliver messages in order.
@@ -146,7 +146,7 @@ impl World {
         self.messages_in_flight.slots().count()
     }
 
-    /// Computes the digests of new messages and returns their number.
+    /// Computes the digests of new messages and returns how many it computed.
     pub(crate) fn update_message_digests(&self, digests: &mut Vec<MessageDigest>) -> u32 {
         let mut computed = 0;
         digests.resize(self.message_slot_count(), MessageDigest::default());
@@ -202,7 +202,7 @@ impl World {
     }
 }
 
-/// An iterator over servers and then clients. Unlike `CriticalPaths`, it has an exact length.
+/// An iterator over servers and then clients. Unlike `std::iter::Chain`, it implements `ExactSizeIterator`.
 struct NodeIter<'a> {
     servers: std::slice::Iter<'a, std::sync::Arc<Node>>,
     clients: std::slice::Iter<'a, std::sync::Arc<Node>>,

@@ -84,7 +84,8 @@ fn latency_distributions_have_expected_mean_and_tail() {
         // The heavy tail has infinite variance, so the sample mean is imprecise.
         assert!((4_400..6_200).contains(&mean), "{name}: {mean}");
         assert!(all.iter().all(|&latency_us| latency_us >= 1_000));
-        // Beyond four means: e^-4 = 1.8 %; (1 + 4)^-2 = 4 %.
+        // The expected share of samples beyond four range widths is e^-4 = 1.8 % for the exponential distribution
+        // and (1 + 4)^-2 = 4 % for the heavy-tailed one.
         let tail = all.iter().filter(|&&latency_us| latency_us > 17_000).count() as u64 * 1_000 / count;
         assert!(tail_permille.contains(&tail), "{name}: {tail} per mille");
     }

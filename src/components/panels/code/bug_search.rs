@@ -55,7 +55,8 @@ impl BugSearch {
         self.is_running().then(|| Request::CheckProgram { run: self.run.clone(), level, seed, lang })
     }
 
-    /// Records the response to the latest request. Returns the run spec of a failure.
+    /// Records the response to the latest request. Returns the spec of the failing run if a property was
+    /// violated.
     pub(super) fn record(&mut self, response: Result<Value, String>, lang: Lang) -> Option<String> {
         let response = response.map_err(|reason| self.state = State::Inconclusive(reason)).ok()?;
         let text = |key: &str| response["failure"][key].as_str().map(str::to_owned);

@@ -5,7 +5,7 @@ use faultscope_sim::stable_hash;
 
 use crate::platform::storage;
 
-/// The key of the hashes of the programs that the user has run, oldest first.
+/// The storage key for the hashes of the programs that the user has run, oldest first.
 const OWN_RUNS_KEY: &str = "faultscope.code-runs";
 const MAX_OWN_RUNS: usize = 200;
 

@@ -273,7 +273,7 @@ enum LegendItem {
     AtLeast,
 }
 
-/// Draws the legend, in as many rows as it needs. Returns their height.
+/// Draws the legend, in as many rows as it needs. Returns its height, in pixels.
 fn draw_legend(scene: &mut Scene, report: &Report, lang: Lang) -> f64 {
     let (mut x, mut y) = (SIDE_MARGIN + 8.0, LEGEND_ROW_HEIGHT);
     for (item, text) in legend_items(report) {

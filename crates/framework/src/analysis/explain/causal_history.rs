@@ -23,8 +23,8 @@ struct StepRecord {
 /// Returns the messages that may have caused step `last`, each as its receiver and an edit that reverses its
 /// outcome.
 ///
-/// Messages to the nodes in `evidence_nodes`, which the evidence mentions even if they sent nothing, come
-/// first. Ties favour messages that produced a note or were lost, then the most recent.
+/// The nodes in `evidence_nodes` count as part of the causal past even if they sent nothing, and messages to them
+/// come first. Ties favour messages that produced a note or were lost, then the most recent.
 pub(super) fn messages(run: &Run, last: u64, evidence_nodes: &[NodeId]) -> Vec<(NodeId, CauseFactor)> {
     let first = last.saturating_sub(MAX_LOOKBACK_STEPS) + 1;
     let mut names: VecMap<u64, MessageId> = VecMap::new();

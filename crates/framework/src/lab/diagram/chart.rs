@@ -10,7 +10,7 @@ use crate::lab::units::format_thousands;
 pub struct Series<'a> {
     /// The name in the chart's legend, or empty for none.
     pub label: &'a str,
-    /// The colour.
+    /// The colour of the line and its legend entry.
     pub tint: Tint,
     /// The samples as `(time in microseconds, value)`, in time order.
     pub points: &'a [(u64, u64)],
@@ -21,11 +21,11 @@ pub struct Series<'a> {
 pub struct Chart<'a> {
     /// The quantity and its unit, such as "Requests per second".
     pub title: &'a str,
-    /// The visible window.
+    /// The visible time range.
     pub axis: TimeAxis,
-    /// The lines.
+    /// The data series, each drawn as a line.
     pub series: &'a [Series<'a>],
-    /// The least upper end of the vertical axis. It grows in round steps to fit the data.
+    /// The minimum upper bound of the vertical axis. The axis grows in round steps to fit the data.
     pub min_top: u64,
     /// A limit to draw as a dashed red line, if any.
     pub threshold: Option<u64>,

@@ -14,7 +14,7 @@ pub enum ChipState {
     Stored,
     /// Uncommitted, not yet durable or still to arrive: dashed.
     Pending,
-    /// New or under discussion: filled, with a heavy outline.
+    /// New or highlighted: filled, with a heavy outline.
     Emphasized,
     /// Removed or absent: a faint dotted outline.
     Absent,
@@ -27,9 +27,9 @@ pub enum ChipState {
 pub struct Chip {
     /// The label, shown if it fits in full.
     pub label: String,
-    /// The colour.
+    /// The fill and outline colours.
     pub tint: Tint,
-    /// The state.
+    /// The datum's state, which selects the fill and outline style.
     pub state: ChipState,
 }
 
@@ -136,8 +136,8 @@ impl WidgetPainter<'_> {
     }
 
     /// Draws chips at their natural widths, in rows from the top left, and returns the rectangles of those that
-    /// fit. The rest are counted, as in "+3". Beside signed amounts that would read as another, so an ellipsis
-    /// replaces it.
+    /// fit. The rest are summarised as a count, such as "+3". If any label is a signed amount, an ellipsis is used
+    /// instead, because the count would look like another amount.
     pub fn chips(&mut self, mut rect: Rect, chips: &[Chip]) -> Vec<Rect> {
         let height = Chip::HEIGHT.min(rect.height);
         let mut row = rect.take_top(height);

@@ -21,7 +21,7 @@ pub enum VoteState {
 pub struct Vote {
     /// The voter's short name, such as `n2` or `A`, shown if it fits.
     pub label: String,
-    /// The state.
+    /// Whether the vote is missing, granted or refused.
     pub state: VoteState,
     /// The colour of a granted vote.
     pub tint: Tint,

@@ -1,6 +1,6 @@
 //! The four layouts, each of which gives every node a rectangle: [`circle`] for equal peers, [`tiers`] for one
-//! node that asks several, [`flow`] for work that passes from left to right, and [`lanes`] for rows on a shared
-//! axis. [`grid`] is the fallback for large clusters.
+//! node that sends requests to several, [`flow`] for work that passes from left to right, and [`lanes`] for rows
+//! on a shared axis. [`grid`] is the fallback for large clusters.
 
 use faultscope_scene::{Anchor, Point, Rect, unit_vector};
 

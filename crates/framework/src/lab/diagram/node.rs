@@ -28,7 +28,7 @@ pub enum NodeShape {
 /// The presentation of one node. [`Diagram::node_style`] supplies the defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStyle {
-    /// The shape.
+    /// The shape of the node's body.
     pub shape: NodeShape,
     /// The icon before a box's name, or in place of a disc's id.
     pub icon: Option<Icon>,
@@ -36,7 +36,7 @@ pub struct NodeStyle {
     pub name: String,
     /// A short line below a disc's id, such as "term 2".
     pub subtitle: String,
-    /// A short status, such as "voted YES". That of a crashed or frozen node is replaced.
+    /// A short status, such as "voted YES". A crashed or frozen node shows its fault status instead.
     pub status: String,
     /// The colour of the status.
     pub status_tint: Tint,
@@ -47,7 +47,7 @@ pub struct NodeStyle {
     /// The name of the timer whose remaining time is drawn around a disc.
     pub timer_arc: Option<&'static str>,
     /// Whether a disc leaves space for a timer arc even while it has none, so that its size is constant.
-    pub has_rim: bool,
+    pub reserves_timer_arc: bool,
 }
 
 /// The smallest radius at which a disc holds its id.
@@ -71,7 +71,7 @@ impl<'a> Diagram<'a> {
         self.source.custom_names.iter().find(|(node, _)| *node == id).map(|(_, name)| *name)
     }
 
-    /// Writes the author's name beside each node that the lab drew without a title.
+    /// Draws the custom name beside each node whose title does not already show it.
     pub(crate) fn add_missing_names(&mut self) {
         for &(id, name) in self.source.custom_names {
             let is_title = |mark: &Mark| {
@@ -104,8 +104,8 @@ impl<'a> Diagram<'a> {
         }
     }
 
-    /// Returns the title to draw within `width` pixels. The author's name keeps a role, such as "Leader", beside
-    /// it if both fit.
+    /// Returns the title to draw within `width` pixels. A custom name is followed by the node's role, such as
+    /// "Leader", if both fit.
     fn title(&self, node: &Node, style: &NodeStyle, width: f64) -> String {
         let Some(custom) = self.custom_name(node.id) else { return style.name.clone() };
         let with_role = format!("{custom} · {}", style.name);
@@ -136,7 +136,7 @@ impl<'a> Diagram<'a> {
             },
             outline: appearance.outline,
             timer_arc: appearance.timer_arc,
-            has_rim: !id.is_client(),
+            reserves_timer_arc: !id.is_client(),
         }
     }
 
@@ -163,8 +163,8 @@ impl<'a> Diagram<'a> {
         content
     }
 
-    /// Draws a box without a status and returns the area for its data. That is beside the name if the box is too
-    /// low for a line below its header.
+    /// Draws a box without a status and returns the area for its data. The area is beside the name if the box is
+    /// too short for a line below its header.
     pub fn data_box(&mut self, id: NodeId, rect: Rect, mut style: NodeStyle) -> Rect {
         style.status.clear();
         let is_up = self.source.world.node(id).is_some_and(|node| node.status == Status::Up);
@@ -229,13 +229,14 @@ impl<'a> Diagram<'a> {
     /// Draws a disc and returns the position of its first badge.
     fn disc(&mut self, node: &Node, bounds: Rect, style: &NodeStyle) -> Point {
         let (center, outer) = (bounds.center(), bounds.width / 2.0);
-        let has_rim = style.has_rim && outer >= 20.0;
-        let radius = outer - if has_rim { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
+        let reserves_timer_arc = style.reserves_timer_arc && outer >= 20.0;
+        let radius =
+            outer - if reserves_timer_arc { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
         let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
         let now_us = self.now_us();
         let mut widgets = self.name_widgets(node.id);
         draw_disc(&mut widgets.pen(), center, radius, node.status, style);
-        if let Some(timer) = timer.filter(|_| has_rim) {
+        if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
             draw_timer_arc(&mut widgets.pen(), center, outer - 2.0, remaining);

@@ -1,4 +1,4 @@
-//! Text that fits its rectangle.
+//! Text widgets, which shrink, elide or wrap their content to fit a rectangle.
 
 use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style, TextStyle};
 

@@ -1,4 +1,4 @@
-//! The meaning of a widget's colour.
+//! Semantic colours for widgets.
 
 use faultscope_scene::ColorToken;
 

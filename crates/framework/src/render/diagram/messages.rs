@@ -110,7 +110,8 @@ fn stop_at_barrier(
     (2.0 * progress).min(1.0) * barrier.map_or(0.5, |barrier| barrier.crossing(route))
 }
 
-/// Draws the fullest form of a message that covers nothing, and returns its progress and bounds.
+/// Draws a message in the most detailed form that overlaps nothing, and returns its progress and bounds. Returns
+/// `None` if no form fits.
 fn draw_pill(
     diagram: &mut Diagram<'_>,
     message: &InFlightMessage,

@@ -87,11 +87,11 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     let mut outlines: Vec<Rect> = Vec::new();
     for body in &side {
         let outline = body.bounds.inflated(5.0).intersection(view).unwrap_or(body.bounds);
-        let strangers = diagram.placements.iter().filter(|placement| !side.contains(placement));
+        let outsiders = diagram.placements.iter().filter(|placement| !side.contains(placement));
         let can_merge = |known: &&mut Rect| {
             let merged = known.union(outline);
             merged.area() < 2.0 * (known.area() + outline.area())
-                && !strangers.clone().any(|stranger| stranger.bounds.intersects(merged))
+                && !outsiders.clone().any(|outsider| outsider.bounds.intersects(merged))
         };
         match outlines.iter_mut().find(can_merge) {
             Some(known) => *known = known.union(outline),

@@ -74,10 +74,10 @@ fn detail_decreases_with_cluster_size() {
         let arcs = scene.marks().filter(|mark| matches!(mark.shape, Shape::Arc { .. })).count();
         (texts, arcs)
     };
-    let [desk, _, phone] = VIEWPORTS;
-    assert!(texts(24, desk).0 >= 24 && texts(24, desk).1 >= 24, "names and arcs");
+    let [desktop, _, phone] = VIEWPORTS;
+    assert!(texts(24, desktop).0 >= 24 && texts(24, desktop).1 >= 24, "names and arcs");
     assert!(texts(18, phone).0 >= 18, "names");
-    assert_eq!(texts(1_000, desk), (0, 0), "only discs should remain");
+    assert_eq!(texts(1_000, desktop), (0, 0), "only discs should remain");
 }
 
 #[test]

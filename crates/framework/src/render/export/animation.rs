@@ -33,8 +33,8 @@ const PROGRESS_BAR_HEIGHT: f64 = 24.0;
 const FRAME_MS: u32 = 83;
 /// The maximum number of frames in which one lesson step plays.
 const MAX_STEP_FRAMES: u64 = 48;
-/// The number of frames for which a caption stays after its step has played, plus one per byte and a half of its
-/// text, which is about 200 words a minute.
+/// The minimum number of frames for which a caption stays after its step has played. Two more are added for every
+/// three bytes of text, which allows for reading at about 200 words a minute.
 const MIN_READING_FRAMES: u32 = 12;
 /// The distance between the lines of a caption, in pixels.
 const CAPTION_LINE_HEIGHT: f64 = 22.0;
@@ -259,7 +259,7 @@ impl MergedFrames {
         if self.header.as_ref().is_none_or(|known| known.header.len() < parts.header.len()) {
             self.header = Some(parts);
         }
-        // Stop early. The writer shortens the markup by less than this factor.
+        // Fail early: the writer cannot compact the markup by a factor of 8, so the file would be too large.
         if self.bytes > 8 * MAX_ANIMATION_BYTES { Err(AnimationError::TooLarge) } else { Ok(()) }
     }
 

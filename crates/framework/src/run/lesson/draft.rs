@@ -9,7 +9,7 @@ use crate::lab::i18n::LocalizedString;
 use crate::lab::units::format_scaled;
 use crate::run::session::{NodeName, Session};
 
-/// A recorded lesson.
+/// A lesson being recorded, as captions on a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {
     /// The lesson's title. If it is empty, readers see the lab's.
@@ -27,7 +27,7 @@ pub struct Draft {
 /// The text for one moment of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Caption {
-    /// The text. A caption without one is left out of the lesson.
+    /// The narration. If it is empty, the caption is left out of the lesson.
     pub text: String,
     /// The virtual time, in microseconds.
     pub at_us: u64,
@@ -54,7 +54,8 @@ impl Draft {
         sort_by_key(&mut self.captions, Caption::time);
         let run = self.recorded_part(session);
         self.run = run.to_string();
-        // A `do` line acts after all steps of an instant. An action between two of them stays in the run spec.
+        // A `do` line acts after all steps of an instant, so an action between two such steps must stay in the run
+        // spec.
         let mut in_spec = 0;
         loop {
             self.write_directives(session, &run, in_spec);

@@ -12,7 +12,7 @@ use crate::run::session::NodeName;
 /// A parsed lesson file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lesson {
-    /// The id. That of a built-in lesson matches its file name.
+    /// The lesson's id. For a built-in lesson, it matches the file name.
     pub id: String,
     /// The display name. If the file has none, it is empty until a player substitutes the lab's title.
     pub title: LocalizedString,
@@ -33,7 +33,7 @@ impl Lesson {
         LessonError::new(self.run_line, LessonErrorKind::Run(error))
     }
 
-    /// Returns a copy with a different seed, under which the lesson's claims may not hold.
+    /// Returns a copy with a different seed, under which the lesson's assertions may not hold.
     #[must_use]
     pub fn with_seed(&self, seed: u64) -> Self {
         let mut lesson = self.clone();
@@ -154,7 +154,7 @@ pub struct GoalStatus {
 impl GoalStatus {
     /// Returns whether any action was used more often than allowed.
     pub fn is_over_budget(&self) -> bool {
-        self.usage.iter().any(|(_, done, allowed)| done > allowed)
+        self.usage.iter().any(|(_, used, allowed)| used > allowed)
     }
 
     /// Returns whether the goal was reached within budget, from the lesson's starting state.

@@ -280,10 +280,10 @@ impl Player {
     /// Returns each verb that the current goal allows or the reader has used, with its used and allowed counts.
     pub(crate) fn goal_usage(&self, session: &Session) -> Vec<(String, u32, u32)> {
         let Some((goal, checkpoint)) = self.goal().zip(self.checkpoints.last()) else { return Vec::new() };
-        let done = session.run().actions().iter().skip(checkpoint.run.actions.len());
+        let actions = session.run().actions().iter().skip(checkpoint.run.actions.len());
         let mut usage: Vec<(String, u32, u32)> =
             goal.allowed.iter().map(|(verb, allowed)| (verb.clone(), 0, *allowed)).collect();
-        for scheduled in done {
+        for scheduled in actions {
             let (verb, cost) =
                 (scheduled.action.verb(), goal.cost(&scheduled.action, session.run().config()));
             match usage.iter_mut().find(|(listed, ..)| *listed == verb) {
@@ -354,7 +354,8 @@ impl Player {
         Ok(Some(rewind_for_transition(session, from, &waypoints, Pace::Slow)))
     }
 
-    /// See [`crate::run::lesson_progress::LessonProgress::solution_us`].
+    /// Returns the duration of the stored solution in microseconds, or `None` if there is no goal or the solution
+    /// fails.
     pub(crate) fn solution_us(&self, session: &Session) -> Option<u64> {
         let goal = self.goal()?;
         let mut solved = session.fork();

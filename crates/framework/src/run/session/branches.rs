@@ -114,7 +114,7 @@ pub struct ComparedBranch {
 /// A session's branches and undo history.
 #[derive(Clone)]
 pub(super) struct BranchTree {
-    /// In creation order.
+    /// The branches, in creation order.
     branches: Vec<Branch>,
     current: BranchId,
     next_id: u32,
@@ -300,8 +300,8 @@ impl Session {
         }
     }
 
-    /// Switches to the branch with exactly these actions. If none exists, creates one when `keep_current` is
-    /// set and otherwise overwrites the current branch. Either way the cursor is then at the start.
+    /// Switches to the branch with exactly these actions. If none exists, creates one when `keep_current` is set
+    /// and otherwise overwrites the current branch. In both of those cases the cursor moves to the start.
     pub(crate) fn switch_to_actions(&mut self, actions: &[ScheduledAction], keep_current: bool) {
         self.loading = None;
         let has_actions = |branch: &&Branch| self.branch_state(branch).run.actions() == actions;

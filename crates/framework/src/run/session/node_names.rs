@@ -6,10 +6,10 @@ use faultscope_sim::{MonitorStatus, Property};
 use super::Session;
 use crate::lab::i18n::{Lang, LocalizedString};
 
-/// An author's name for a node.
+/// A custom name that a lesson's author gave to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeName {
-    /// The node.
+    /// The id of the named node.
     pub node: NodeId,
     /// The name that replaces the lab's own.
     pub name: LocalizedString,
@@ -34,7 +34,8 @@ impl Session {
         if let Some(custom) = self.custom_names.iter().find(|custom| custom.node == id) {
             return custom.name.get(lang).to_owned();
         }
-        // The head has every node that ever joins, so a name does not depend on the cursor.
+        // Use the last simulated state, which includes nodes that join later, so that the name does not depend on
+        // the cursor.
         let world = &self.run().head().world;
         let name_of = |node| self.variant.node_name(world, node, lang);
         let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
@@ -50,7 +51,7 @@ impl Session {
         replace_ids(text, &|id| self.node_name(id, lang))
     }
 
-    /// Returns the sentence that says how an invariant was violated, or `None` if it was not.
+    /// Describes how an invariant was violated, or returns `None` if it was not.
     pub fn describe_violation(&self, property: &Property, lang: Lang) -> Option<String> {
         let MonitorStatus::Triggered { evidence, .. } = &property.status else { return None };
         let sentence =
@@ -74,7 +75,7 @@ fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {
             continue;
         };
         let name = name(id);
-        // The text may already say "client c1".
+        // Avoid repeating the role if the text already has it, as in "client c1".
         let role = name.strip_suffix(word).unwrap_or(&name);
         let preceding = text.len().checked_sub(role.len()).and_then(|start| text.get(start..));
         let is_named =

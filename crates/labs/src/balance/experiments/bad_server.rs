@@ -10,7 +10,9 @@ use faultscope_protocol::balance::Message;
 use faultscope_sim::{Action, KeyedRandom, Run};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
-use super::{at, command, crash, experiment, mean_with_reference, request_counts, set_load, setting, words};
+use super::{
+    at, command, crash, experiment, mean_with_reference, request_counts, set_load, setting, strings,
+};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -28,7 +30,7 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
     let latency_ms = settings.number(setting::WAY);
     let series =
         |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
-            let mut statistics = mean_with_reference(formula, words::FORMULA);
+            let mut statistics = mean_with_reference(formula, strings::FORMULA);
             statistics.push(ReportedStatistic::with_reference(Statistic::MEDIAN, measured, source));
             TrialSeries { name: name.to_owned(), measure: SampleUnit::Fraction, statistics, trial }
         };
@@ -38,14 +40,14 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
     let failing_share = 1.0 / (1.0 + 2.0 * error_ms as f64 / success_ms as f64);
     let fast = |product| Box::new(move |seed| fail_fast_trial(seed, product, latency_ms));
     Ok(vec![
-        series("HAProxy, leastconn", failing_share, 0.68, words::HAPROXY, fast(HAPROXY_LEASTCONN)),
-        series("HAProxy, roundrobin", 1.0 / 3.0, 0.33, words::HAPROXY, fast(HAPROXY)),
-        series("nginx, least_conn", failing_share, 0.75, words::NGINX, fast(NGINX_LEAST_CONN)),
+        series("HAProxy, leastconn", failing_share, 0.68, strings::HAPROXY, fast(HAPROXY_LEASTCONN)),
+        series("HAProxy, roundrobin", 1.0 / 3.0, 0.33, strings::HAPROXY, fast(HAPROXY)),
+        series("nginx, least_conn", failing_share, 0.75, strings::NGINX, fast(NGINX_LEAST_CONN)),
         series(
             "HAProxy, 1 of 2 flapping",
             (1.0 - UPTIME_FRACTION) / 2.0,
             0.39,
-            words::HAPROXY,
+            strings::HAPROXY,
             Box::new(flapping_trial),
         ),
     ])

@@ -11,7 +11,7 @@ use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
-use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, words};
+use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -34,12 +34,12 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
                   measured_s: Option<f64>,
                   trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
         let mut statistics = formula_s
-            .map_or_else(Vec::new, |formula_s| mean_with_reference(formula_s * SECOND_US, words::FORMULA));
+            .map_or_else(Vec::new, |formula_s| mean_with_reference(formula_s * SECOND_US, strings::FORMULA));
         if let Some(measured_s) = measured_s.filter(|_| fall == 3) {
             statistics.push(ReportedStatistic::with_reference(
                 Statistic::MEDIAN,
                 measured_s * SECOND_US,
-                words::HAPROXY,
+                strings::HAPROXY,
             ));
         } else if statistics.is_empty() {
             statistics.push(ReportedStatistic::new(Statistic::MEDIAN));

@@ -10,7 +10,7 @@ use faultscope_protocol::balance::Note;
 use faultscope_sim::{Action, KeyedRandom};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
-use super::{at, crash, experiment, mean_with_reference, set_load, setting, words};
+use super::{at, crash, experiment, mean_with_reference, set_load, setting, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -23,7 +23,7 @@ const SERVICE_S: f64 = 2.0;
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let rate = settings.number(setting::RATE);
     let measured = |value: f64| {
-        (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, words::HAPROXY))
+        (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, strings::HAPROXY))
     };
     let series = |name: &str, statistics: Vec<ReportedStatistic>, product| TrialSeries {
         name: name.to_owned(),
@@ -36,7 +36,7 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
         trial: Box::new(move |seed| longest_streak(seed, product, rate)),
     };
     // The server receives every request until it has a third of those outstanding.
-    let mut without_slow_start = mean_with_reference(rate as f64 * SERVICE_S / 3.0, words::FORMULA);
+    let mut without_slow_start = mean_with_reference(rate as f64 * SERVICE_S / 3.0, strings::FORMULA);
     without_slow_start.extend(measured(31.0));
     Ok(vec![
         series("HAProxy, leastconn", without_slow_start, HAPROXY_LEASTCONN),
@@ -47,12 +47,12 @@ fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
 
 /// Runs one trial. The server is down from the start, so one check marks it down and two mark it up again.
 fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> TrialSample {
-    let newcomer = NodeId::server(4);
+    let recovered = NodeId::server(4);
     let restart_us = 3_000_000 + KeyedRandom::new(seed, "back", 0, 0).in_range(&(0..1_000_000));
     let actions = vec![
         at(1_000, crash(4)),
         at(100_000, set_load("rate", rate)),
-        at(restart_us, Action::Restart(newcomer)),
+        at(restart_us, Action::Restart(recovered)),
     ];
     let overrides =
         [(lab_setting::SERVICE_US.key, "2000000"), (lab_setting::SERVER_TIMEOUT_US.key, "10000000")];
@@ -63,7 +63,7 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> TrialSample {
         |_, step| {
             for note in Step::from(step).notes() {
                 if let Note::Picked { server, .. } = *note {
-                    streak = if server == newcomer && step.at_us > restart_us { streak + 1 } else { 0 };
+                    streak = if server == recovered && step.at_us > restart_us { streak + 1 } else { 0 };
                     longest = longest.max(streak);
                 }
             }

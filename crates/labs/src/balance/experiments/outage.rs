@@ -10,7 +10,7 @@ use faultscope_protocol::balance::{Note, Status};
 use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 
 use super::products::{NGINX, run_from_preset};
-use super::{at, command, crash, experiment, mean_with_reference, set_load, words};
+use super::{at, command, crash, experiment, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 
 /// Measures how long all requests fail while every server is healthy.
@@ -19,8 +19,8 @@ pub(in crate::balance) static OUTAGE: Experiment =
 
 fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {
-        let mut statistics = mean_with_reference(formula_us, words::FORMULA);
-        statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, words::NGINX));
+        let mut statistics = mean_with_reference(formula_us, strings::FORMULA);
+        statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, strings::NGINX));
         let trial = Box::new(move |seed| {
             let (actions, healthy_at_us) = actions(seed);
             outage_duration_us(seed, actions, healthy_at_us)

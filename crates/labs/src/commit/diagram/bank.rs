@@ -15,7 +15,7 @@ use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
 /// The smallest balance that fills the stack of coins, in dollars.
 const FULL_STACK: i64 = 150;
 
-/// Draws a bank. `names_account` adds the number of the account shown.
+/// Draws a bank. If `names_account` is set, the balance is labelled with its account number.
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     rect: Rect,
@@ -130,7 +130,7 @@ pub(super) fn draw(
     }
 }
 
-/// Returns the bank's status in a transfer, which it may since have discarded.
+/// Returns the bank's status in a transfer, using the history if the bank has discarded the transaction.
 fn transfer_status(node: Node<'_>, transfer: &Transfer) -> Option<TransactionStatus> {
     node_view::bank_status(node, transfer.id).or(match transfer.decisions.get(&node.id) {
         Some(Decision::Commit) => Some(TransactionStatus::Committed),

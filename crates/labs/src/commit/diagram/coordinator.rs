@@ -49,7 +49,7 @@ pub(super) fn draw(
     let has_decision = decision.state != ChipState::Absent || node.role() != ACCEPTOR;
 
     let status = match transfer {
-        // The box has only a header, so it counts the votes there.
+        // The box has space only for a header, so show the vote count there.
         Some(_) if rect.height < 46.0 => Some(format!("{}/{}", votes.len(), voters.len())),
         _ => transfer.and_then(|transfer| status(node, transfer.id, lang)),
     };

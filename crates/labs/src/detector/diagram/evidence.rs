@@ -13,7 +13,7 @@ use super::super::{Node, World, strings};
 /// The number of ping results that a member keeps.
 const PING_WINDOW: u64 = 10;
 /// The colour of received heartbeats and of the observer's φ.
-const SIGNAL: Tint = Tint::owner(0);
+const OBSERVER_TINT: Tint = Tint::owner(0);
 
 /// The observer's data about one peer.
 pub(super) struct PeerEvidence<'a> {
@@ -24,7 +24,7 @@ pub(super) struct PeerEvidence<'a> {
     pub(super) view: &'a Peer,
 }
 
-/// A time axis on which the present keeps its place, even at the start of a run.
+/// A time axis on which the current time has a fixed position, even at the start of a run.
 struct ScrollingAxis {
     rect: Rect,
     axis: TimeAxis,
@@ -74,7 +74,8 @@ impl PeerEvidence<'_> {
         sizes.into_iter().any(|font| widgets.first_fitting(rect, &[verdict], font, color) > 0.0);
     }
 
-    /// Draws the trace, and below it the silence on its way to the timeout. Returns the space for the verdict.
+    /// Draws the heartbeat trace above a bar of the elapsed part of the timeout. Returns the space for the
+    /// verdict.
     fn draw_heartbeats(&self, widgets: &mut WidgetPainter<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
         let mut trace = lane.centered(lane.width, 84.0);
         let past_us = (5 * self.params.timeout_us / 2).min(MAX_ARRIVALS as u64 * self.params.interval_us);
@@ -88,7 +89,7 @@ impl PeerEvidence<'_> {
             scroll.axis,
             now_us + past_us,
             &arrivals,
-            SIGNAL,
+            OBSERVER_TINT,
         );
         let (top, bottom) = (Point::new(now_x, trace.y), Point::new(now_x, bar.bottom()));
         widgets.pen().line(top, bottom, Style::stroke(ColorToken::Accent, 1.5));
@@ -111,7 +112,7 @@ impl PeerEvidence<'_> {
         if scroll.contains(fires_us) {
             widgets.marker(bar, timeout_x, ColorToken::Ink);
         }
-        // The timeout is labelled at its mark, and the silence on the other side of the present.
+        // The timeout is labelled at its mark, and the silence on the other side of the current time.
         let (past, future) =
             (between(labels, labels.x, now_x - 3.0), between(labels, now_x + 5.0, labels.right()));
         let (silence_space, silence_font, color, timeout_space) = match now_us >= fires_us {
@@ -184,14 +185,16 @@ impl PeerEvidence<'_> {
             widgets.pen().line(
                 Point::new(x, marks.y),
                 Point::new(x, marks.bottom()),
-                Style::stroke(SIGNAL.stroke(), 2.0),
+                Style::stroke(OBSERVER_TINT.stroke(), 2.0),
             );
         }
         let second = self.world.node(SECOND_OBSERVER).and_then(Node::machine);
         let second = second.and_then(|member| member.peers.get(&self.peer));
         let second_style = Style::stroke(Tint::owner(1).stroke(), 2.0).dashed(4.0, 3.0);
-        let curves =
-            [(SECOND_OBSERVER, second_style), (OBSERVER, Style::stroke(SIGNAL.stroke(), 2.0).rounded())];
+        let curves = [
+            (SECOND_OBSERVER, second_style),
+            (OBSERVER, Style::stroke(OBSERVER_TINT.stroke(), 2.0).rounded()),
+        ];
         for (observer, style) in curves.into_iter().filter(|(observer, _)| *observer != self.peer) {
             let samples = self.history.phi(observer, self.peer).filter(|(at_us, _)| scroll.contains(*at_us));
             let points: Vec<Point> =

@@ -15,7 +15,7 @@ use super::evidence::PeerEvidence;
 
 /// The height of a box's header and of its bottom padding, in pixels.
 const BOX_INSETS: (f64, f64) = (30.0, 6.0);
-/// The height, in pixels, from which a lane has a title row and its disc has words below it.
+/// The height, in pixels, from which a lane has a title row and its disc has labels below it.
 const MIN_TITLED_LANE: f64 = 50.0;
 
 pub(super) fn draw(world: World<'_>, params: &Params, history: &Observations, diagram: &mut Diagram<'_>) {
@@ -103,8 +103,8 @@ fn describe_other_suspicions(world: World<'_>, id: NodeId, lang: Lang) -> Option
     (!ids.is_empty()).then(|| list_or_count(&ids, strings::SUSPECTED_BY, strings::SUSPECTED_BY_MANY, lang))
 }
 
-/// Draws a peer's disc and its actual state. Given the width, the words go beside the disc, clear of the
-/// messages between peers.
+/// Draws a peer's disc and its actual state. If there is enough width, the labels go beside the disc, clear of
+/// the messages between peers.
 fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>) {
     let (state, severity) = host_fault(node).unwrap_or_else(|| {
         if world.is_partitioned(node.id, OBSERVER) {
@@ -123,28 +123,33 @@ fn draw_peer(world: World<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, node: 
     let generation =
         generation.map(|number| strings::GENERATION.fill(lang, &[("number", &number.to_string())]));
     let text_height = if generation.is_some() { 30.0 } else { 15.0 };
-    let (disc, mut words, anchor) = if diagram.is_wide() || rect.height < MIN_TITLED_LANE {
-        let words = rect.take_left(if diagram.is_wide() { 80.0 } else { 58.0 });
+    let (disc, mut labels, anchor) = if diagram.is_wide() || rect.height < MIN_TITLED_LANE {
+        let labels = rect.take_left(if diagram.is_wide() { 80.0 } else { 58.0 });
         rect.take_left(4.0);
         let diameter = (rect.height - 6.0).min(64.0);
         (
             rect.take_left(diameter).centered(diameter, diameter),
-            words.centered(words.width, text_height),
+            labels.centered(labels.width, text_height),
             Anchor::End,
         )
     } else {
         let mut column = rect.take_left(72.0).centered(72.0, 82.0).inset(0.0, 2.0);
-        let words = column.take_bottom(if column.height >= 62.0 { 30.0 } else { 15.0 });
-        (column, words, Anchor::Middle)
+        let labels = column.take_bottom(if column.height >= 62.0 { 30.0 } else { 15.0 });
+        (column, labels, Anchor::Middle)
     };
     let tint = Tint::from(severity);
-    let style = NodeStyle { has_rim: false, tint, ..diagram.node_style(node.id, NodeShape::Disc) };
+    let style = NodeStyle { reserves_timer_arc: false, tint, ..diagram.node_style(node.id, NodeShape::Disc) };
     diagram.node(node.id, disc, &style);
     diagram.link(node.id, OBSERVER);
     let state_font = if severity == Severity::Normal { font::BODY } else { font::BODY.bold() };
     let mut widgets = diagram.widgets(node.id);
-    widgets.text(words.take_top(15.0), state.get(lang), state_font.anchored(anchor), tint.text());
-    widgets.text(words, &generation.unwrap_or_default(), font::CAPTION.anchored(anchor), ColorToken::InkSoft);
+    widgets.text(labels.take_top(15.0), state.get(lang), state_font.anchored(anchor), tint.text());
+    widgets.text(
+        labels,
+        &generation.unwrap_or_default(),
+        font::CAPTION.anchored(anchor),
+        ColorToken::InkSoft,
+    );
 }
 
 fn draw_lane_title(
@@ -174,7 +179,7 @@ fn draw_lane_title(
     widgets.first_fitting(row, &choices, font::BODY, ColorToken::InkSoft);
 }
 
-/// Compares the observer's view of a peer with the truth, and names the difference.
+/// Returns a label for the error, if the observer's view of a peer differs from the peer's actual state.
 fn detection_error(diagram: &Diagram<'_>, node: Node<'_>, view: &Peer) -> Option<(LocalizedText, Tint)> {
     let is_violated = |property| diagram.violation(property).is_some();
     let alive = node.machine().filter(|member| !member.hangs);

@@ -1,7 +1,7 @@
 //! The failure detectors' diagrams.
 //!
-//! Heartbeats, pings and phi accrual set the members' actual state beside one observer's evidence and verdicts.
-//! SWIM has no single observer, so it shows a circle of members and all their membership lists.
+//! The heartbeat, ping and phi accrual diagrams show the members' actual state beside one observer's evidence
+//! and verdicts. SWIM has no single observer, so it shows a circle of members and all their membership lists.
 
 mod evidence;
 mod lanes;

@@ -16,8 +16,8 @@ use super::super::{Node, World, state, strings};
 /// The largest cluster that is drawn as a circle with a full table.
 const MAX_TABLE_MEMBERS: usize = 9;
 
-/// Returns the word, symbol and colour of a status.
-const fn present(status: PeerStatus) -> (LocalizedText, &'static str, Tint) {
+/// Returns the label, symbol and colour of a status.
+const fn status_style(status: PeerStatus) -> (LocalizedText, &'static str, Tint) {
     match status {
         PeerStatus::Trusted => (strings::ALIVE, "✓", Tint::Ok),
         PeerStatus::Suspected => (strings::SUSPECT, "?", Tint::Warn),
@@ -35,7 +35,7 @@ pub(super) fn gossip_chip(message: &Message, lang: Lang) -> Option<Chip> {
         return None;
     };
     let update = updates.first()?;
-    let (word, _, tint) = present(update.status);
+    let (word, _, tint) = status_style(update.status);
     Some(Chip::new(format!("{} {}", update.member, word.get(lang)), tint))
 }
 
@@ -47,7 +47,7 @@ struct SuspicionCounts {
 }
 
 impl SuspicionCounts {
-    /// Counts the votes on every member, indexed by its number minus one.
+    /// Returns the counts for every member, indexed by its number minus one.
     fn count(world: World<'_>) -> Vec<Self> {
         let mut all = vec![Self::default(); world.servers().len()];
         for (id, peer) in state::healthy_members(world).flat_map(|(_, member)| &member.peers) {
@@ -171,7 +171,7 @@ fn draw_table(diagram: &mut Diagram<'_>, mut cells: Rect, members: &[Node<'_>]) 
             let cell = row.column(column, count, 3.0);
             let chip = match node.machine().and_then(|member| member.peers.get(&other.id)) {
                 Some(peer) => {
-                    let (word, symbol, tint) = present(peer.status);
+                    let (word, symbol, tint) = status_style(peer.status);
                     let has_words = cell.width >= font::CAPTION.width_of(strings::SUSPECT.get(lang)) + 2.0;
                     let state = if tint == Tint::Ok { ChipState::Stored } else { ChipState::Emphasized };
                     Chip::new(if has_words { word.get(lang) } else { symbol }, tint).with_state(state)

@@ -14,7 +14,7 @@ use faultscope_protocol::detector::monitor::{
 use faultscope_protocol::detector::{Member, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 
-use super::words::{self, experiment, setting};
+use super::strings::{self, experiment, setting};
 use super::{
     SECOND_US, WARM_UP_US, crash_all, new_series, random_fault_time_us, time_until, with_base_settings,
 };
@@ -102,12 +102,12 @@ fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, Lo
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
-        new_series(name, SampleUnit::Time, measured_median(measured_s, words::SERF), move |seed| {
+        new_series(name, SampleUnit::Time, measured_median(measured_s, strings::SERF), move |seed| {
             correlated_failure_trial(seed, product, helpers, dead)
         })
     });
     let outages = [("serf, SIGSTOP 3 s", true), ("serf, SIGKILL 3 s", false)].map(|(name, is_paused)| {
-        new_series(name.to_owned(), SampleUnit::Fraction, measured_zero(words::SERF), move |seed| {
+        new_series(name.to_owned(), SampleUnit::Fraction, measured_zero(strings::SERF), move |seed| {
             is_reported(seed, is_paused, 3 * SECOND_US)
         })
     });
@@ -177,12 +177,12 @@ fn missing_target_series() -> Vec<TrialSeries> {
             time_until(&SCRAPE, &settings, seed, (from_us, vec![at(from_us, action.clone())]), predicate)
         })
     };
-    let measured = |measured_s| measured_median(measured_s, words::PROMETHEUS);
+    let measured = |measured_s| measured_median(measured_s, strings::PROMETHEUS);
     // A scrape of a hung target waits for the full timeout.
     let hang = preset_settings(PROMETHEUS, &[(monitor_setting::SCRAPE_TIMEOUT_US.key, "1000000")]);
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
     let next_scrape =
-        ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, words::FORMULA);
+        ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, strings::FORMULA);
     let remove = monitor_command(&["remove", &TARGET.to_string()]);
     vec![
         make_series(
@@ -213,7 +213,7 @@ fn page_delay_series() -> Vec<TrialSeries> {
     let make_series = |name: &str, measure, statistic, trial: fn(u64) -> TrialSample| {
         new_series(name.to_owned(), measure, statistic, trial)
     };
-    let measured = |measured_s| measured_median(measured_s, words::ALERTMANAGER);
+    let measured = |measured_s| measured_median(measured_s, strings::ALERTMANAGER);
     vec![
         make_series("Alertmanager, alert 1", SampleUnit::Time, measured(30.0), |seed| {
             OnCallPages::record(seed, Vec::new())
@@ -227,13 +227,13 @@ fn page_delay_series() -> Vec<TrialSeries> {
         make_series(
             "Alertmanager, back for 60 s",
             SampleUnit::Fraction,
-            measured_zero(words::ALERTMANAGER),
+            measured_zero(strings::ALERTMANAGER),
             |seed| all_clear(seed, Some(60 * SECOND_US)),
         ),
         make_series(
             "Prometheus, SIGKILL",
             SampleUnit::Time,
-            measured_median(240.0, words::PROMETHEUS),
+            measured_median(240.0, strings::PROMETHEUS),
             false_all_clear,
         ),
     ]

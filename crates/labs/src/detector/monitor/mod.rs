@@ -25,7 +25,7 @@ use faultscope_framework::lab::{
 };
 use faultscope_protocol::detector::monitor::{
     Command, Localization, MONITOR, Message, Monitor, MonitoringNode, NOTIFIER, Params, Rule, SERVICE,
-    SERVICE_COUNT, SampleStatus as Seen,
+    SERVICE_COUNT, SampleStatus,
 };
 use faultscope_sim::{
     FaultKind, ParseCommandError, Property, TypedFactory, TypedNode, TypedStep, TypedWorld,
@@ -245,12 +245,12 @@ fn state(node: Node<'_>) -> Map<String, Value> {
     merge_fields([value])
 }
 
-const fn sample_status_name(value: Seen) -> &'static str {
+const fn sample_status_name(value: SampleStatus) -> &'static str {
     match value {
-        Seen::None => "none",
-        Seen::Fresh => "fresh",
-        Seen::Silent => "silent",
-        Seen::Repeated => "repeated",
+        SampleStatus::None => "none",
+        SampleStatus::Fresh => "fresh",
+        SampleStatus::Silent => "silent",
+        SampleStatus::Repeated => "repeated",
     }
 }
 

@@ -46,7 +46,7 @@ impl History<MonitoringNode> for ScrapeHistory {
     }
 }
 
-/// The data that the table shows.
+/// The table of services drawn inside the monitor's box.
 pub(super) struct StatusTable<'a> {
     pub(super) monitor: &'a Monitor,
     pub(super) params: &'a Params,

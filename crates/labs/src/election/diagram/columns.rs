@@ -1,5 +1,5 @@
-//! Nodes as columns whose height is what the election compares: the id in the bully algorithm, which makes a
-//! staircase, or the number drawn, which makes a tie visible.
+//! Draws each node as a column whose height is the value that the election compares: its id in the bully
+//! algorithm, or its random number, so that a tie is visible.
 
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_protocol::election::Variant as Algorithm;
@@ -32,7 +32,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         font::BODY.middle(),
         ColorToken::Quiet,
     );
-    // Messages arch over the tallest column, and the gaps hold those between neighbours.
+    // Leave space for messages that arch over the tallest column. Those between neighbours use the gaps.
     area.take_top(if diagram.is_short() { 14.0 } else { 34.0 });
     let (row, shortest) =
         (area.centered(pitch * nodes.len() as f64, area.height), (0.5 * area.height).min(128.0));
@@ -76,7 +76,7 @@ fn draw_column(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let status = text_row(inside.take_top(16.0));
     widgets.first_fitting(status, &[&style.status, &brief], font::CAPTION.middle(), style.status_tint.text());
     if number.is_some() {
-        // The figure is not the id here, and the header may have had no space for it.
+        // The large label is the random number, so add the id, for which the header may have had no space.
         if font::TITLE.width_of(&style.name) <= rect.width - 8.0 {
             widgets.text(
                 inside.take_bottom(15.0),

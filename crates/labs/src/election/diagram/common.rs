@@ -15,7 +15,7 @@ pub(super) fn own_tint(world: World<'_>, id: NodeId) -> Tint {
     Tint::owner(usize::from(count.saturating_sub(id.number())))
 }
 
-/// Returns the colour of the leader that a participant believes in.
+/// Returns the colour of the node that a participant considers leader.
 pub(super) fn leader_tint(world: World<'_>, node: Node<'_>) -> Tint {
     leader_view(node).and_then(|view| view.leader).map_or(Tint::Neutral, |leader| own_tint(world, leader))
 }

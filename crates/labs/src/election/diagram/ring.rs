@@ -9,7 +9,7 @@ use crate::election::diagram_history::{History, IdProgress};
 use crate::election::state::participants;
 use crate::election::{Node, World, strings};
 
-/// The largest ring whose nodes have captions.
+/// The maximum number of nodes for which captions are drawn.
 const MAX_CAPTIONED_NODES: usize = 8;
 /// The width of a caption, in pixels.
 const CAPTION_WIDTH: f64 = 82.0;
@@ -46,13 +46,13 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
             draw_caption(world, diagram, node, Rect::new(x, y, CAPTION_WIDTH, 40.0), &style, is_left);
         }
     }
-    // Messages travel along the chords, so the arcs stay within the circle that those touch.
+    // Messages travel along the chords, so keep the arcs inside the circle tangent to the chords.
     let chord_radius = center.distance(position(0).lerp(position(1), 0.5));
     let inner = (chord_radius - 18.0).min(radius - diameter / 2.0 - 10.0).max(0.3 * radius);
     draw_trails(world, history, diagram, center, inner);
 }
 
-/// Draws a node's role above its id, which has the colour of its trail, if there is space.
+/// Draws a node's role above its ring id, if there is space. The id has the same colour as its progress arc.
 fn draw_caption(
     world: World<'_>,
     diagram: &mut Diagram<'_>,

@@ -1,7 +1,7 @@
 //! Elections through ZooKeeper: the queue of znodes and its servers, above the candidates.
 //!
-//! A candidate that is not next in the queue is never told of a new leader, so here a follower is not coloured by
-//! its leader. Each candidate keeps the colour of its own znode, and only a leader is filled with it.
+//! A candidate that is not next in the queue is never notified of a new leader, so here a follower is not coloured
+//! by its leader. Each candidate keeps the colour of its own znode, and only a leader is filled with it.
 
 use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};

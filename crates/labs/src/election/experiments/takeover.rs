@@ -16,7 +16,7 @@ use crate::election::Step;
 use crate::election::strings::setting as lab_setting;
 use crate::election::variants::ZNODE;
 
-/// The time from the fault until another server is established as leader.
+/// Measures the time from the fault until another server is established as leader.
 pub(in crate::election) static TAKEOVER: Experiment =
     experiment::ELECTION_TAKEOVER.build(40, Vec::new, all_series);
 

@@ -26,7 +26,7 @@ pub(super) fn recovery(world: World<'_>, now_us: u64) -> Option<RecoveryPhases> 
         let outage = current_outage(world, node, site)?;
         let has_taken_over = outage.started_us != outage.decided_us;
         let is_relevant = match active {
-            // A standby that cannot take over says nothing about a service that runs without it.
+            // While the active site runs alone, an outage seen by the standby does not affect the service.
             Some((id, other)) if id != node.id && other.view.is_alone => false,
             // With asynchronous replication, losing the standby interrupts nothing.
             _ => waits_for_standby || site.leading.is_none() || has_taken_over,

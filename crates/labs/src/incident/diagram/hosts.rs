@@ -1,4 +1,4 @@
-//! The machines and their hosts, each with the actual state of its replica and the monitor's judgement of it.
+//! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::units::format_seconds;
@@ -77,12 +77,12 @@ fn draw_host(
             Tint::Danger,
         )
     });
-    // If lines must be dropped, a fault is kept before the monitor's judgement, and that before the routine state.
+    // Lines that do not fit are dropped, so order them by priority: fault, diagnosis, routine state.
     let is_fault = state.1 == Tint::Danger;
     let mut lines: Vec<(String, Tint)> = back_off.into_iter().chain([state]).collect();
     lines.retain(|(text, _)| !text.is_empty() && node.status == Status::Up);
-    if let Some(judgement) = judgement(world, diagram, node, is_compact) {
-        lines.insert(if is_fault { lines.len() } else { 0 }, judgement);
+    if let Some(diagnosis) = diagnosis(world, diagram, node, is_compact) {
+        lines.insert(if is_fault { lines.len() } else { 0 }, diagnosis);
     }
     // A routine state must not displace the id.
     let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 136.0;
@@ -114,7 +114,7 @@ fn draw_host(
 }
 
 /// Describes what the monitor has concluded about a host, or how it violates an invariant.
-fn judgement(
+fn diagnosis(
     world: World<'_>,
     diagram: &Diagram<'_>,
     node: Node<'_>,

@@ -41,7 +41,7 @@ pub(super) fn draw(world: World<'_>, history: &IncidentHistory, diagram: &mut Di
     draw_streams(params, history, diagram);
 }
 
-/// The parts of the diagram.
+/// The rectangle allotted to each part of the diagram.
 struct Layout {
     customers: Rect,
     console: Rect,

@@ -1,4 +1,4 @@
-//! The timeline: who held the lock according to the service, above when each client believed that it did.
+//! The timeline: one row for the service's grants, and one per client for when it believed that it held the lock.
 
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, TimeAxis, Tint, font};
 use faultscope_protocol::lock::Params;
@@ -11,7 +11,7 @@ use crate::lock::{World, strings};
 /// The shortest time that the axis covers, in microseconds.
 const MIN_WINDOW_US: u64 = 50_000;
 
-/// Returns a window that fits two leases with their work, in microseconds.
+/// Returns the full length of the time axis, in microseconds: twice the sum of the lease and the work time.
 fn window_us(params: &Params) -> u64 {
     let lease_us = match params.variant.uses_service() {
         true => params.service.effective_session_timeout_us(),
@@ -101,7 +101,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
     widgets.marker(full.inset(0.0, 3.0), now_x, ColorToken::Accent);
 }
 
-/// Returns the part of two spans, up to `now_us`, that they have in common.
+/// Returns the intersection of two spans, truncated at `now_us`.
 fn overlap(one: &TimelineInterval, other: &TimelineInterval, now_us: u64) -> Option<(u64, u64)> {
     let (from_us, until_us) = (one.from_us.max(other.from_us), one.until_us.min(other.until_us));
     (from_us < until_us).then_some((from_us, until_us.min(now_us)))

@@ -20,7 +20,7 @@ fn list(workers: &[NodeId]) -> String {
     workers.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Draws chips in rows, as large as lets them all fit. Those that fit at no size are counted.
+/// Draws chips in rows, at the largest size at which all fit. Any that still overflow are shown as a count.
 fn draw_words(diagram: &mut Diagram<'_>, rect: Rect, chips: &[Chip]) {
     let layout = |(height, font, padding): (f64, TextStyle, f64), reserved: f64| {
         let (mut rest, mut cells) = (rect, Vec::new());
@@ -148,8 +148,8 @@ fn draw_task(
     inside
 }
 
-/// Returns the live workers that store an input split, and the rack's number if keeping them all in one is a
-/// violation.
+/// Returns the live workers that store an input split. If they share one rack and the `racks` property is
+/// violated, also returns that rack's number.
 fn replicas(job: &Job<'_>, diagram: &Diagram<'_>, split: u16) -> (Vec<NodeId>, Option<String>) {
     let block = BlockId::Text(split);
     let has_block =
@@ -210,7 +210,7 @@ fn input_text(job: &Job<'_>, split: u16) -> String {
     job.params.text.get(usize::from(split)).map_or_else(String::new, |lines| lines.join(" / "))
 }
 
-/// Draws a map task with its output. If `shows_input` is set, the input takes its place until there is any.
+/// Draws a map task with its output. If `shows_input` is set, shows the input until there is output.
 pub(super) fn draw_map(
     job: &Job<'_>,
     diagram: &mut Diagram<'_>,

@@ -20,8 +20,8 @@ fn point_on([a, b, c, d]: [Point; 4], fraction: f64) -> Point {
     e.lerp(f, fraction).lerp(f.lerp(g, fraction), fraction)
 }
 
-/// Draws the bands and the words in flight. A band is as wide as its number of words, pale until they have been
-/// fetched, and dashed while they do not exist.
+/// Draws the bands and the words in flight. A band's width is proportional to its word count. It is pale until
+/// the words are fetched, and dashed while the map output is unfinished or lost.
 pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, maps: &[Rect], reduces: &[Rect]) {
     let longest = job.maps.iter().map(|map| map.output.len()).max().unwrap_or(0).max(5);
     let width_per_word = maps.first().map_or(0.0, |card| card.height.min(70.0) / 3.5 / longest as f64);

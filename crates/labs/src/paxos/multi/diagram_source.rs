@@ -15,7 +15,8 @@ use crate::paxos::diagram::{
     self, BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint,
 };
 
-/// The responses to each proposer's ballot and to its newest slot, which it discards once they reach a majority.
+/// The promises for each proposer's ballot and the acceptances for its newest slot. The proposer itself
+/// discards them once they reach a majority.
 #[derive(Clone, Default)]
 pub(in crate::paxos) struct MultiPaxosHistory(VecMap<NodeId, BallotResponses>);
 
@@ -55,7 +56,7 @@ struct MultiPaxosDiagramSource<'a> {
     world: World<'a>,
     history: &'a MultiPaxosHistory,
     lang: Lang,
-    /// The slot in which two values were chosen, if that may be shown.
+    /// The slot in which two values were chosen, if the diagram may show that violation.
     violated_slot: Option<u64>,
 }
 
@@ -142,7 +143,7 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
     }
 }
 
-/// Returns a message's name with its ballot or entry. Heartbeats and catch-up traffic are quiet.
+/// Styles a message with its name and its ballot or entry. Heartbeats and catch-up are background traffic.
 pub(super) fn message_style(world: World<'_>, to: NodeId, message: &Message) -> MessageStyle {
     let recipient = world.node(to).and_then(Node::machine);
     let name = MessageStyle::labeled(faultscope_core::Message::name(message));

@@ -113,7 +113,7 @@ fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Obse
 /// Checks that nodes learn only chosen entries.
 fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
     tracker.observe(world, step);
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for note in step.notes().copied() {
         let Note::Learned { slot, entry } = note else { continue };
         if tracker.chosen(slot) != Some(entry) {
@@ -121,9 +121,9 @@ fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: St
             let evidence = [("node", node), ("instance", slot.to_string()), ("value", format_entry(&entry))];
             return Observation::Violated(evidence.to_vec());
         }
-        signal = Observation::Held;
+        observation = Observation::Held;
     }
-    signal
+    observation
 }
 
 /// The highest promise that each acceptor has sent.
@@ -135,7 +135,7 @@ struct HighestPromises {
 /// Checks that no acceptor accepts a ballot below its promise.
 fn promise_kept(state: &mut HighestPromises, _: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node else { return Observation::NotApplicable };
-    let mut signal = Observation::NotApplicable;
+    let mut observation = Observation::NotApplicable;
     for note in step.notes().copied() {
         let Note::Accepted { slot, ballot } = note else { continue };
         if let Some(promised) = state.promised.get(&id).filter(|promised| **promised > ballot) {
@@ -146,7 +146,7 @@ fn promise_kept(state: &mut HighestPromises, _: World<'_>, step: Step<'_>) -> Ob
                 ("promised", promised.to_string()),
             ]);
         }
-        signal = Observation::Held;
+        observation = Observation::Held;
     }
     for sent in step.sent() {
         if let &Message::Promise { ballot, .. } = sent.body {
@@ -154,7 +154,7 @@ fn promise_kept(state: &mut HighestPromises, _: World<'_>, step: Step<'_>) -> Ob
             state.promised.insert(id, promised.map_or(ballot, |promised| promised.max(ballot)));
         }
     }
-    signal
+    observation
 }
 
 /// Detects when two proposers lead at once. Such a leader detector error affects only liveness.

@@ -37,7 +37,7 @@ fn role_name(node: Node<'_>) -> &'static str {
 
 /// Returns an acceptor's promise and votes, taken from disk while it is down or a forced write is pending.
 pub(super) fn durable_acceptor_state(node: Node<'_>) -> Option<(Option<Ballot>, &BySlot<Vote>)> {
-    // Only acceptors are asked: proposers and learners can have a long queue of unforced writes.
+    // Evaluated only for acceptors, because proposers and learners can have a long queue of unforced writes.
     let is_writing = || node.pending_writes().any(|write| write.force);
     match node.machine() {
         Some(MultiPaxosNode::Acceptor(acceptor)) if !is_writing() => {

@@ -27,7 +27,7 @@ const LOW_NAME_WIDTH: f64 = 112.0;
 /// The write-back delay below which the count of unflushed records would only flicker, in microseconds.
 const MIN_SHOWN_FLUSH_US: u64 = 100_000;
 
-/// For each invariant, the evidence that names the offending record or its offset, and the description.
+/// For each invariant: its id, the evidence key that identifies the offending record, and a description.
 const VIOLATIONS: [(&str, &str, LocalizedText); 7] = [
     ("committed-kept", "offset", strings::COMMITTED_LOST),
     ("no-duplicate", "offset", strings::DUPLICATE_AT),
@@ -44,11 +44,11 @@ struct ViolatingRecord {
     description: String,
 }
 
-/// The facts about a partition that all of its replicas share.
+/// The partition-wide state shared by the rows of all its replicas.
 struct PartitionView<'a> {
     partition: TopicPartition,
     leader: Option<&'a Replica>,
-    /// The end of the longest replica.
+    /// The highest log end offset among the replicas.
     end: u64,
     violation: Option<ViolatingRecord>,
 }
@@ -74,7 +74,7 @@ pub(super) fn draw(
         state::replica(world, id, view.partition).is_some_and(|replica| replica.leader == Some(id))
     };
     let led_count = |id| views.iter().filter(|view| leads(id, view)).count();
-    // All brokers have the column or none, so that their logs stay aligned.
+    // Either all brokers have the column of figures or none does, so that their logs stay aligned.
     let has_figures = params.brokers().zip(rects).any(|(id, rect)| {
         let (leader_height, _) = row_heights(rect.height - BOX_INSETS, led_count(id).max(1), views.len());
         leader_height < MIN_STRIP_HEIGHT + LABEL_HEIGHT
@@ -152,7 +152,7 @@ fn find_violation(
 
 /// The consumer group's position in a partition.
 struct Position {
-    /// The consumer's id, or the word for the group if the partition is unassigned.
+    /// The consumer's id, or a localised label for the group if the partition is unassigned.
     reader: String,
     /// The next offset to process.
     offset: u64,

@@ -21,7 +21,7 @@ use super::{World, state, strings};
 /// The width from which clients are drawn beside the brokers, in pixels.
 pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
 
-/// The places of the nodes, with clients and brokers in id order.
+/// The rectangles of the nodes, with clients and brokers in id order.
 struct NodeRegions {
     controller: Rect,
     producers: Vec<Rect>,

@@ -8,7 +8,7 @@ use faultscope_sim::{History, StepKind};
 use super::{Step, World, queued_messages};
 use crate::queue::diagram_history::push_bounded;
 
-/// The length of each list.
+/// The maximum length of each list in the history.
 const MAX_ENTRIES: usize = 48;
 
 /// An unprocessed message that its publisher will not send again.
@@ -20,7 +20,7 @@ pub(super) struct TrackedMessage {
     holder: Option<NodeId>,
 }
 
-/// Recent messages, each list oldest first.
+/// The recent messages, by outcome. Each list is ordered oldest first.
 #[derive(Clone, Default)]
 pub(in crate::queue) struct WorkQueueHistory {
     unprocessed: Vec<TrackedMessage>,

@@ -42,7 +42,7 @@ struct StoredMessages {
     pending: PersistentMap<RecordId, u32>,
 }
 
-/// Checks that every such message survives a broker restart.
+/// Checks that every unprocessed message that its publisher considers stored survives a broker restart.
 fn confirmed_kept(monitor: &mut StoredMessages, world: World<'_>, step: Step<'_>) -> Observation {
     let mut observation = Observation::NotApplicable;
     for note in step.notes() {
@@ -119,7 +119,8 @@ fn work_done(monitor: &mut OutstandingDeliveries, world: World<'_>, step: Step<'
     lost.map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
 }
 
-/// Returns whether a running worker neither holds a message nor has it on the way, as after a reconnection.
+/// Returns whether a running worker neither holds a message nor has a delivery of it in flight, as after a
+/// reconnection.
 fn is_discarded(world: World<'_>, worker: NodeId, record: RecordId) -> bool {
     let Some(node) = world.node(worker) else { return false };
     let Some(WorkQueueNode::Worker(state)) = node.machine() else { return false };

@@ -10,7 +10,7 @@ use crate::quorum::diagram_history::{LatestOperation, QuorumHistory};
 use crate::quorum::state::{epoch_label, format_items, format_value, newest_epoch, value_chip};
 use crate::quorum::{World, strings};
 
-/// An operation's result.
+/// The text and colour that present an operation's result.
 struct OperationResult {
     /// The value read, or empty for none.
     value: String,
@@ -187,7 +187,7 @@ fn missed_value(
     (is_reported && fresh("node")? == id.to_string()).then(|| latest.to_owned())
 }
 
-/// Returns whether an acknowledged write is the one that no server has.
+/// Returns whether the `no-update-lost` monitor reported this write as lost.
 fn is_lost(diagram: &Diagram<'_>, key: u8, written: &[u32]) -> bool {
     let lost = |name| evidence(diagram, "no-update-lost", name);
     lost("key") == Some(&key.to_string())

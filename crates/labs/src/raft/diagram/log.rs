@@ -14,7 +14,7 @@ const MIN_CELL_WIDTH: f64 = 31.0;
 /// The number of entries at the end of each log that determine the width of the cells.
 const MEASURED_ENTRIES: u64 = 8;
 
-/// The properties that all logs in one frame share.
+/// The layout parameters that all logs in one frame share.
 pub(super) struct LogLayout<'a> {
     world: World<'a>,
     history: &'a RaftHistory,
@@ -62,7 +62,7 @@ impl<'a> LogLayout<'a> {
         })
     }
 
-    /// Draws a server's log after the index of its first visible entry.
+    /// Draws a server's log, headed by the index of its first visible entry.
     pub(super) fn draw(&self, diagram: &mut Diagram<'_>, node: Node<'_>, mut rect: Rect) {
         let empty = Log::default();
         let log = log_of(node).unwrap_or(&empty);

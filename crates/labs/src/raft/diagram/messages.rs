@@ -1,5 +1,5 @@
-//! The presentation of Raft's messages. Heartbeats and acknowledgements are quiet unless they tell their
-//! recipient something new.
+//! The presentation of Raft's messages. Heartbeats and acknowledgements are drawn as background traffic
+//! unless they carry information that the recipient lacks.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};

@@ -15,7 +15,7 @@ use super::strings::{self, experiment};
 use crate::raft::elections;
 use crate::raft::variants::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE};
 
-/// The time during which no write succeeds.
+/// Measures the time during which no write succeeds.
 pub(in crate::raft) static OUTAGE: Experiment = experiment::RAFT_ETCD.build(40, Vec::new, all_series);
 
 /// etcd's defaults: a heartbeat every 100 ms and an election timeout of 10 to 19 ticks of 100 ms. The first

@@ -12,7 +12,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Note, Reply, Write};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
-use super::words::{self, experiment};
+use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};
 use crate::replication::Step;
 use crate::replication::state::{self, as_server};
@@ -114,11 +114,11 @@ fn series(
     }
 }
 
-/// Commit latency after the only replica crashes.
+/// Measures commit latency after the only replica crashes.
 pub(in crate::replication) static SEMI_SYNC_WITHOUT_REPLICA: Experiment =
     experiment::SEMI_SYNC_WITHOUT_REPLICA.build(20, Vec::new, |_| {
-        let first = ReportedStatistic::with_reference(Statistic::MEDIAN, 10e6, words::MARIADB);
-        let later = ReportedStatistic::with_reference(Statistic::Max, 10e3, words::MARIADB_BELOW);
+        let first = ReportedStatistic::with_reference(Statistic::MEDIAN, 10e6, strings::MARIADB);
+        let later = ReportedStatistic::with_reference(Statistic::Max, 10e3, strings::MARIADB_BELOW);
         Ok(vec![
             series("MariaDB, COMMIT 1", SampleUnit::Time, first, |seed| Some(commit_latencies(seed)?.0)),
             series("MariaDB, COMMIT 2, 3, 4 …", SampleUnit::Time, later, |seed| {
@@ -145,7 +145,7 @@ fn commit_latencies(seed: u64) -> Option<(f64, f64)> {
     Some((*first as f64, *later.iter().max()? as f64))
 }
 
-/// The probability that a read on a standby misses the row committed just before.
+/// Measures the probability that a read on a standby misses the row committed just before.
 pub(in crate::replication) static READ_AFTER_COMMIT: Experiment =
     experiment::READ_AFTER_COMMIT.build(200, Vec::new, stale_read_series);
 
@@ -157,15 +157,15 @@ fn stale_read_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
         })
     };
     Ok(vec![
-        read_series("PostgreSQL, on, a", &POSTGRES_ON, &[2], 0.12, words::POSTGRES),
-        read_series("PostgreSQL, remote_apply, a", &POSTGRES_APPLY, &[2], 0.0, words::POSTGRES),
-        read_series("PostgreSQL, remote_apply, b", &POSTGRES_APPLY, &[3], 0.11, words::POSTGRES),
+        read_series("PostgreSQL, on, a", &POSTGRES_ON, &[2], 0.12, strings::POSTGRES),
+        read_series("PostgreSQL, remote_apply, a", &POSTGRES_APPLY, &[2], 0.0, strings::POSTGRES),
+        read_series("PostgreSQL, remote_apply, b", &POSTGRES_APPLY, &[3], 0.11, strings::POSTGRES),
         read_series(
             "PostgreSQL, remote_apply, ANY 1 (a, b)",
             &POSTGRES_ANY_APPLY,
             &[2, 3],
             0.12,
-            words::POSTGRES_LEAST,
+            strings::POSTGRES_LEAST,
         ),
     ])
 }
@@ -191,7 +191,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
     f64::from(missed) / ROWS as f64
 }
 
-/// The writes lost when a promotion consults too few standbys.
+/// Measures the writes lost when a promotion consults too few standbys.
 pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
     experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
         let share = |name, ask, reference, source| {
@@ -200,10 +200,10 @@ pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
                 Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
             })
         };
-        let rows = ReportedStatistic::with_reference(Statistic::MEDIAN, 33.5, words::POSTGRES);
+        let rows = ReportedStatistic::with_reference(Statistic::MEDIAN, 33.5, strings::POSTGRES);
         Ok(vec![
-            share("PostgreSQL, 1 + 1", "1", 1.0, words::POSTGRES),
-            share("PostgreSQL, 1 + 2", "2", 0.0, words::FORMULA),
+            share("PostgreSQL, 1 + 1", "1", 1.0, strings::POSTGRES),
+            share("PostgreSQL, 1 + 2", "2", 0.0, strings::FORMULA),
             series("PostgreSQL, 1 + 1, rows", SampleUnit::Count, rows, |seed| {
                 Some(lost_writes(seed, "1")? as f64)
             }),
@@ -235,11 +235,12 @@ fn lost_writes(seed: u64, ask: &str) -> Option<usize> {
     lost
 }
 
-/// The old primary's behaviour after a planned handover with no faults.
+/// Measures how long the old primary acknowledges writes after a planned, fault-free handover, and the
+/// fraction of writes that are lost.
 pub(in crate::replication) static PLANNED_HANDOVER: Experiment =
     experiment::PLANNED_HANDOVER.build(20, Vec::new, |_| {
         let reported =
-            |statistic, reference| ReportedStatistic::with_reference(statistic, reference, words::REDIS);
+            |statistic, reference| ReportedStatistic::with_reference(statistic, reference, strings::REDIS);
         let share = |name, product, reference| {
             series(name, SampleUnit::Fraction, reported(Statistic::Mean, reference), move |seed| {
                 Some(run_handover(seed, product)?.lost_fraction)
@@ -257,7 +258,7 @@ pub(in crate::replication) static PLANNED_HANDOVER: Experiment =
 struct HandoverResult {
     /// The time for which the old primary kept acknowledging writes.
     lasted_us: u64,
-    /// The fraction lost of the writes acknowledged while there were two primaries.
+    /// The fraction of writes that were lost, among those acknowledged while there were two primaries.
     lost_fraction: f64,
 }
 

@@ -25,7 +25,7 @@ const HASHES: [(&str, KeyHash); 7] = [
     ("crc32a", crc32),
 ];
 
-/// The way a pool hashes keys.
+/// A pool's key hash function and optional hash tag.
 #[derive(Clone, Copy)]
 pub(super) struct KeyHasher {
     hash: KeyHash,

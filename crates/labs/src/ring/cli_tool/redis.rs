@@ -54,10 +54,11 @@ fn parse_slots(field: &str) -> Option<RangeInclusive<usize>> {
     Some(first.parse().ok()?..=last.parse().ok()?).filter(|slots| !slots.is_empty())
 }
 
-/// Returns the slot table after rebalancing `current` over the nodes of `later`, with `--cluster-use-empty-masters`
-/// and a weight of 0 for each node that leaves.
+/// Returns the slot table after rebalancing `current` over the nodes of `later`, with
+/// `--cluster-use-empty-masters` and a weight of 0 for each node that leaves.
 ///
-/// `redis-cli` breaks ties by the order in which the cluster reports its nodes. Here the order of `current` does.
+/// `redis-cli` breaks ties by the order in which the cluster reports its nodes. This function uses the node
+/// order of `current`.
 pub(super) fn rebalance(current: &Placement, later: Placement) -> Placement {
     let joining = later.nodes().iter().filter(|name| !current.nodes().contains(name));
     let new_index =

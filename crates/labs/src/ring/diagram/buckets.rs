@@ -15,7 +15,7 @@ use crate::ring::strings;
 
 /// The number of keys from which the example is chosen when no key is being looked up.
 const EXAMPLE_KEYS: usize = 18;
-/// The narrowest bucket that holds a server's ID, in pixels.
+/// The smallest bucket width that fits a server's ID, in pixels.
 const MIN_BUCKET_WIDTH: f64 = 34.0;
 /// The largest number of dots in a bucket, which bounds the frame time.
 const MAX_DOTS: usize = 400;
@@ -50,7 +50,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
     let example = cluster.params.key_ids().take(EXAMPLE_KEYS).max_by_key(jumps);
     let example = example.and_then(|key| cluster.look_up(key_name(key)));
     let Some(lookup) = cluster.lookup.as_ref().or(example.as_ref()) else { return };
-    let foot = draw_formula(cluster, diagram, row.inset(4.0, 0.0), lookup);
+    let arrow_start = draw_formula(cluster, diagram, row.inset(4.0, 0.0), lookup);
     let top_of = |server: NodeId| {
         buckets.iter().find(|(id, _)| *id == server).map(|(_, rect)| Rect {
             x: rect.x,
@@ -69,7 +69,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
         _ if cluster.is_changing() => {}
         _ => {
             let Some(column) = top_of(lookup.owner) else { return };
-            diagram.widgets(None).behind().arrow(foot, column.at(0.5, 1.0), ColorToken::Accent);
+            diagram.widgets(None).behind().arrow(arrow_start, column.at(0.5, 1.0), ColorToken::Accent);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The state of the cluster as every part of the diagram presents it.
+//! The cluster state shared by all parts of the diagram.
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint};
@@ -27,7 +27,7 @@ pub(super) fn fill(diagram: &Diagram<'_>, text: LocalizedText, values: &[(&str, 
 /// A key whose lookup the diagram traces.
 pub(super) struct KeyLookup {
     pub(super) name: String,
-    /// The ID, if the key is preloaded.
+    /// The key's numeric ID, if it is one of the preloaded keys.
     pub(super) key: Option<u32>,
     pub(super) position: u64,
     pub(super) owner: NodeId,
@@ -45,13 +45,13 @@ impl KeyLookup {
 /// The number of keys of which a server is the primary replica.
 pub(super) struct ServerLoad {
     pub(super) server: NodeId,
-    /// The keys that it has. A moving key counts for its old owner until it arrives.
+    /// The number of keys that it holds. A moving key counts for its old owner until it arrives.
     pub(super) held: u64,
-    /// The keys that it has yet to receive.
+    /// The number of keys that it has yet to receive.
     pub(super) awaited: u64,
-    /// The keys that the latest change gives it.
+    /// The number of keys that it gains in the latest membership change.
     pub(super) gained: u64,
-    /// The keys that the latest change takes from it.
+    /// The number of keys that it loses in the latest membership change.
     pub(super) lost: u64,
 }
 
@@ -157,7 +157,7 @@ impl<'a> Cluster<'a> {
         self.view.change().is_none_or(|change| change.phase != Phase::Copy)
     }
 
-    /// Chooses the owner that serves reads.
+    /// Returns whichever of a key's old and new owners currently serves reads.
     pub(super) fn serving(&self, before: NodeId, after: NodeId) -> NodeId {
         if self.is_switched() { after } else { before }
     }
@@ -166,7 +166,7 @@ impl<'a> Cluster<'a> {
         self.world.node(server).and_then(items_of).is_some_and(|items| items.contains_key(&key))
     }
 
-    /// Returns whether a key stays, or is already stored on its new owner.
+    /// Returns whether a key keeps its owner or is already stored on its new one.
     pub(super) fn has_arrived(&self, key: &KeyOwners) -> bool {
         !key.moves() || self.stores(key.after, key.key)
     }

@@ -14,7 +14,7 @@ use crate::ring::ownership::KeyTable;
 use crate::ring::strings;
 
 const HEADER_HEIGHT: f64 = 54.0;
-/// The smallest radius of a circle of keys that has servers inside it, in pixels.
+/// The smallest radius at which servers are drawn inside the mod N circle, in pixels.
 const MIN_SERVERS_RADIUS: f64 = 60.0;
 
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {

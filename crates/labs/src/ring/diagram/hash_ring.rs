@@ -82,7 +82,8 @@ impl RingGeometry {
         }
     }
 
-    /// Draws an arrow for each pair of servers between which keys move, as wide as their number.
+    /// Draws an arrow for each pair of servers between which keys move, with a width that grows with the key
+    /// count.
     pub(super) fn draw_flows(diagram: &mut Diagram<'_>, table: &KeyTable, places: &NodePositions) {
         let mut widgets = diagram.widgets(None).behind();
         let mut pen = widgets.pen();
@@ -137,7 +138,7 @@ impl RingGeometry {
             let pending: Vec<HashRingArc> = moving.map(pending).collect();
             widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
         }
-        // A server that is not on the ring is tied to its position.
+        // A server drawn inside the ring gets a line to its hash position.
         for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) < self.radius - 1.0) {
             let Some(turn) = disc.turn.filter(|_| !cluster.view.membership().retired.contains(&disc.server))
             else {
@@ -179,7 +180,7 @@ impl RingGeometry {
         }
     }
 
-    /// Draws a label inside the ring, `depth` from it and as near to `turn` as it fits.
+    /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits.
     fn draw_inner_label(
         self,
         diagram: &mut Diagram<'_>,
@@ -275,7 +276,7 @@ impl RingGeometry {
         }
     }
 
-    /// Says which server takes over the arc of a change without virtual nodes.
+    /// Labels the arc that changes owner with its new server. Applies only without virtual nodes.
     fn draw_handover(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
         let moving = cluster.ownership.arcs().iter().find(|arc| arc.before != arc.after);
         let Some(arc) = moving.filter(|_| !cluster.is_switched() && self.radius >= 150.0) else { return };

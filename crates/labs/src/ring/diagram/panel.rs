@@ -1,4 +1,4 @@
-//! The panel of figures: how many keys the latest change moved, and which keys each server holds.
+//! The statistics panel: how many keys the latest change moved, and which keys each server holds.
 
 use std::cmp::Ordering;
 
@@ -207,7 +207,7 @@ fn draw_servers(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) ->
     has_chips
 }
 
-/// Returns the keys that a server stores, awaits or has just given away.
+/// Returns a chip for each key that a server stores, awaits or has just handed off.
 fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
     let chip = |key: &KeyOwners| {
         let state = match cluster.stores(server, key.key) {

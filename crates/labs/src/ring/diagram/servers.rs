@@ -23,7 +23,7 @@ pub(super) struct ServerDisc {
     pub(super) turn: Option<f64>,
 }
 
-/// The places of all nodes.
+/// The positions of the servers, and the central space left for clients.
 pub(super) struct NodePositions {
     pub(super) discs: Vec<ServerDisc>,
     pub(super) diameter: f64,
@@ -67,7 +67,8 @@ impl NodePositions {
         (places.free_radius >= MIN_DIAMETER + 4.0).then_some(places)
     }
 
-    /// Spaces the servers evenly within `radius`, leaving a gap for one more. Later ones go in between.
+    /// Spaces the servers evenly within `radius`, leaving a gap for one more. Further servers go between those
+    /// positions.
     pub(super) fn inside(cluster: &Cluster<'_>, center: Point, radius: f64) -> Self {
         let slots = (cluster.params.members as usize + 1).max(4);
         let count = cluster.world.servers().len();
@@ -101,7 +102,7 @@ impl NodePositions {
         let count = cluster.world.clients().len() as f64;
         let width = (1.6 * self.free_radius).min(76.0 * count).max(MIN_DIAMETER * count + 2.0);
         let height = (1.1 * self.free_radius).min(74.0);
-        // Without space for a status line, a smaller disc leaves more of it to messages.
+        // If a status line does not fit, shrink the discs to leave more space for messages.
         let height = if self.free_radius < 100.0 {
             height.min(if height < 46.0 { 28.0 } else { 50.0 })
         } else {
@@ -146,7 +147,7 @@ pub(super) fn server_style(
         subtitle: name.clone(),
         name,
         status: String::new(),
-        has_rim: false,
+        reserves_timer_arc: false,
         ..style
     }
 }

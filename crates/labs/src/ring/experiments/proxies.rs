@@ -10,7 +10,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::ring::placement::{Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 
-use super::words::{self, experiment};
+use super::strings::{self, experiment};
 use crate::ring::variants::{BY_POSITION, RING, RingModel, UNMIXED, product_scheme};
 
 /// A typical HAProxy config without server IDs, from which the second server is removed.
@@ -80,7 +80,7 @@ pub(in crate::ring) static CONFIGURATION: Experiment =
 fn configuration_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let (by_position, by_id) = (product_scheme(&BY_POSITION, &HAPROXY), product_scheme(&RING, &HAPROXY_ID));
     let series = |name, reference, scheme, later: &'static [&str]| {
-        series(name, SampleUnit::Fraction, (reference, words::HAPROXY), move |seed| {
+        series(name, SampleUnit::Fraction, (reference, strings::HAPROXY), move |seed| {
             moved_fraction(seed, scheme, later, None)
         })
     };
@@ -92,7 +92,7 @@ fn configuration_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText>
         series("HAProxy, 1234 → 4321", 1.0, by_position, &["n4", "n3", "n2", "n1"]),
         series("HAProxy, id, 1234 → 234", 0.29, by_id, &SERVERS[1..]),
         // A server that is down keeps its list position.
-        self::series("HAProxy, 1 DOWN", SampleUnit::Fraction, (0.0, words::HAPROXY), down),
+        self::series("HAProxy, 1 DOWN", SampleUnit::Fraction, (0.0, strings::HAPROXY), down),
     ])
 }
 
@@ -119,11 +119,11 @@ fn numbered_key_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> 
         series(name, SampleUnit::Count, (value, source), move |seed| max_to_mean_load(seed, scheme))
     };
     Ok(vec![
-        series("HAProxy", 1.2, words::HAPROXY, &BY_POSITION, &HAPROXY),
-        series("HAProxy, sdbm", 2.2, words::HAPROXY, &UNMIXED, &HAPROXY_SDBM),
-        series("HAProxy, djb2", 3.6, words::HAPROXY, &UNMIXED, &HAPROXY_DJB2),
-        series("nutcracker", 2.3, words::NUTCRACKER, &UNMIXED, &NUTCRACKER),
-        series("nutcracker, crc32", 4.0, words::NUTCRACKER, &UNMIXED, &NUTCRACKER_CRC32),
+        series("HAProxy", 1.2, strings::HAPROXY, &BY_POSITION, &HAPROXY),
+        series("HAProxy, sdbm", 2.2, strings::HAPROXY, &UNMIXED, &HAPROXY_SDBM),
+        series("HAProxy, djb2", 3.6, strings::HAPROXY, &UNMIXED, &HAPROXY_DJB2),
+        series("nutcracker", 2.3, strings::NUTCRACKER, &UNMIXED, &NUTCRACKER),
+        series("nutcracker, crc32", 4.0, strings::NUTCRACKER, &UNMIXED, &NUTCRACKER_CRC32),
     ])
 }
 

@@ -10,14 +10,14 @@ use crate::saga::diagram_history::{OrderRecord, ledger};
 use crate::saga::strings::{self, dollars, signed_dollars};
 use crate::saga::{Node, World, state};
 
-/// The time without progress after which a service that has had no event is marked, in microseconds.
+/// How long an order must stall before the service that awaits a lost event is marked, in microseconds.
 const STALL_US: u64 = 100_000;
 
 fn service(node: Node<'_>) -> Option<&Service> {
     if let Saga::Service(service) = state::current_state(node)? { Some(service) } else { None }
 }
 
-/// Returns a service's balance and stock. One that crashed before its first write has the initial ones.
+/// Returns a service's balance and stock. These are the initial values if it crashed before its first write.
 pub(super) fn holdings(node: Node<'_>) -> (i32, i32) {
     match (service(node), node.params()) {
         (Some(service), _) => (service.balance, service.stock),
@@ -92,7 +92,7 @@ pub(super) fn draw(
     widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Stroke::stroke(ColorToken::Hair, 1.0));
     // A narrow box puts each label above its amount if it has the height.
     let share = inside.height / lines.len().max(2) as f64;
-    // Earlier entries give way to the label of a violation.
+    // A violation's label must fit, even if that hides earlier entries.
     let is_cramped = lines.last().is_some_and(|(label, chip)| {
         chip.state == ChipState::Lost && font::BODY.width_of(label.get(lang)) + chip.width() > inside.width
     });

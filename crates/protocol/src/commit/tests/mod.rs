@@ -33,12 +33,12 @@ fn all_yes_commits_everywhere_at_the_textbook_cost() {
         let op = world.transfer(&numbers, if participants == 1 { 0 } else { 10 });
         world.settle();
         assert_eq!(world.replies[&op], Reply::Committed { transaction: t(1) });
-        let nodes = numbers.iter().map(|&it| n(it)).chain([n(1)]);
+        let nodes = numbers.iter().map(|&number| n(number)).chain([n(1)]);
         let forced = nodes.map(|id| world.nodes[&id].disk.forced_writes(t(1))).sum();
         let cost = TransactionCost { forced_writes: forced, ..world.oracle.costs[&t(1)] };
         assert_eq!(cost, TransactionCost::for_commit(participants.into()));
         assert_eq!(cost.messages + cost.acks, 4 * u32::from(participants));
-        assert!(numbers.iter().all(|&it| world.node(n(it)).state(t(1)) == Some(State::Committed)));
+        assert!(numbers.iter().all(|&number| world.node(n(number)).state(t(1)) == Some(State::Committed)));
         assert_eq!(world.oracle.decisions(t(1)).len(), usize::from(participants) + 1, "AC4, AC5");
         world.heal_and_check();
     }
@@ -66,11 +66,11 @@ fn invalid_account_or_balance_votes_no() {
         (transfer(&[2, 3], 101), NoVoteReason::InsufficientFunds),
         (transfer(&[2, 3], i64::MAX), NoVoteReason::InsufficientFunds),
         (
-            [(2, 11, -1), (3, 1, 1)].map(|(it, account, amount)| part(it, account, amount)).to_vec(),
+            [(2, 11, -1), (3, 1, 1)].map(|(number, account, amount)| part(number, account, amount)).to_vec(),
             NoVoteReason::UnknownAccount,
         ),
         (
-            [(2, 0, -1), (3, 1, 1)].map(|(it, account, amount)| part(it, account, amount)).to_vec(),
+            [(2, 0, -1), (3, 1, 1)].map(|(number, account, amount)| part(number, account, amount)).to_vec(),
             NoVoteReason::UnknownAccount,
         ),
     ];
@@ -285,7 +285,13 @@ fn resent_commit_is_acknowledged_again() {
 fn lost_end_record_causes_commit_resend() {
     let mut world = World::two_phase(3);
     world.transfer(&[2, 3, 4], 10);
-    while world.node(n(1)).as_coordinator().unwrap().transactions.values().all(|it| it.phase != Phase::Ended)
+    while world
+        .node(n(1))
+        .as_coordinator()
+        .unwrap()
+        .transactions
+        .values()
+        .all(|txn| txn.phase != Phase::Ended)
     {
         world.finish_writes();
         world.deliver_at(0);
@@ -369,7 +375,9 @@ fn durable_no_vote_survives_crash_and_duplicate_prepare() {
         let mut world = World::two_phase(2);
         world.command(n(2), Command::RefuseNext);
         world.transfer(&[2, 3], 10);
-        let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+        let prepare = world
+            .settle_dropping(|envelope| envelope.to == n(2) && envelope.body.name() == "Prepare")
+            .remove(0);
         world.deliver(prepare.clone());
         assert!(world.in_flight.is_empty(), "NO should wait for the abort record");
         world.crash_keeping(n(2), usize::from(write_survives));
@@ -424,7 +432,8 @@ fn stale_prepare_does_not_revive_transaction() {
 fn prepare_after_abort_takes_no_locks() {
     let mut world = World::two_phase(2);
     world.transfer(&[2, 3], 10);
-    let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+    let prepare =
+        world.settle_dropping(|envelope| envelope.to == n(2) && envelope.body.name() == "Prepare").remove(0);
     world.fire(n(1), Timer::Votes(t(1)));
     world.settle();
     world.deliver(prepare);
@@ -441,7 +450,8 @@ fn wiped_participant_relearns_abort() {
     let mut world = World::two_phase(2);
     world.command(n(3), Command::RefuseNext);
     world.transfer(&[2, 3], 10);
-    let prepare = world.settle_dropping(|it| it.to == n(2) && it.body.name() == "Prepare").remove(0);
+    let prepare =
+        world.settle_dropping(|envelope| envelope.to == n(2) && envelope.body.name() == "Prepare").remove(0);
     world.crash(n(2));
     world.nodes.get_mut(&n(2)).unwrap().disk = Stable::Blank;
     world.restart(n(2));
@@ -487,12 +497,16 @@ fn unilateral_abort_violates_atomicity() {
     world.settle_dropping(|envelope| envelope.to == n(4) && envelope.body.name() == "Commit");
     world.fire(n(4), Timer::Inquire(t(1)));
     world.settle();
-    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
+    assert!(
+        world.oracle.violations.iter().any(|violation| violation.starts_with("AC1")),
+        "{:?}",
+        world.oracle.violations
+    );
     world.heal();
     assert!(world.has_note(n(4), Note::HeuristicDamage { transaction: t(1) }));
     world.check_final_state();
     assert!(
-        world.oracle.violations.iter().any(|it| it.starts_with("money")),
+        world.oracle.violations.iter().any(|violation| violation.starts_with("money")),
         "{:?}",
         world.oracle.violations
     );
@@ -521,7 +535,11 @@ fn unforced_commit_record_violates_agreement() {
     world.fire(n(3), Timer::Inquire(t(1)));
     world.settle();
     assert!(world.has_note(n(1), Note::PresumedAbort { transaction: t(1), asker: n(3) }));
-    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
+    assert!(
+        world.oracle.violations.iter().any(|violation| violation.starts_with("AC1")),
+        "{:?}",
+        world.oracle.violations
+    );
 }
 
 fn longest_log(world: &World) -> usize {
@@ -669,7 +687,11 @@ fn partition_violates_three_phase_agreement() {
             world.fire(id, timer);
         }
     }
-    assert!(world.oracle.violations.iter().any(|it| it.starts_with("AC1")), "{:?}", world.oracle.violations);
+    assert!(
+        world.oracle.violations.iter().any(|violation| violation.starts_with("AC1")),
+        "{:?}",
+        world.oracle.violations
+    );
 }
 
 /// With F = 1, any single acceptor may crash, including the leader n1.
@@ -709,10 +731,10 @@ fn higher_ballot_aborts_unresponsive_participant() {
 fn forgotten_transaction_is_not_restarted() {
     let mut world = World::for_variant(Variant::PaxosCommit, 3);
     world.transfer(&[2, 3, 4], 10);
-    let lost = |it: &Envelope| match it.body.name() {
+    let lost = |envelope: &Envelope| match envelope.body.name() {
         "Outcome" => true,
-        "Commit" => it.from == n(1) && it.to == n(4),
-        "Ack" => it.to == n(1),
+        "Commit" => envelope.from == n(1) && envelope.to == n(4),
+        "Ack" => envelope.to == n(1),
         _ => false,
     };
     world.settle_dropping(lost);

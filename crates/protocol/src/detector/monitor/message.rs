@@ -8,11 +8,11 @@ use strum::IntoStaticStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AlertKind {
-    /// A state: the target does not respond to scrapes.
+    /// The target does not respond to scrapes.
     Down,
-    /// A threshold: at least half of the target's recent requests failed.
+    /// At least half of the target's requests since the previous scrape failed.
     Errors,
-    /// An event: the target restarted.
+    /// The target restarted. This reports an event rather than a lasting condition.
     Restart,
 }
 

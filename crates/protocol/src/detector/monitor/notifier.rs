@@ -7,7 +7,7 @@ use super::message::{Alert, Message, Reply, Timer};
 use super::note::Note;
 use super::{MonitoringNode, NodeEffects, Rule};
 
-/// The notifier's state.
+/// The notifier, which turns firing alerts into pages, like Alertmanager.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Notifier {
     /// The sequence number of the latest update from the monitor.
@@ -87,7 +87,7 @@ impl Notifier {
     }
 }
 
-/// The on-call engineer's knowledge, as of the last page.
+/// The on-call engineer, represented by the contents of the last page received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct OnCall {
     /// The number of pages received.

@@ -48,7 +48,7 @@ pub struct Target {
     pub rounds_left: u32,
 }
 
-/// The monitor's state.
+/// The monitor's scrape results and alerts, as in a Prometheus server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Monitor {
     /// The number of the latest scrape round.
@@ -177,7 +177,7 @@ impl Monitor {
         record.delta = (total.0.saturating_sub(before.0), total.1.saturating_sub(before.1));
         (record.value, record.generation, record.total) = (SampleStatus::Fresh, generation, total);
         if has_restarted {
-            // An event has no natural end, so keep it firing long enough to be paged.
+            // No condition clears a restart alert, so keep it firing just long enough to be paged.
             self.alarms.insert((AlertKind::Restart, target), true);
             fx.note(Note::Fires { cause: AlertKind::Restart, target });
             fx.set_timer(Timer::Hold(AlertKind::Restart, target), 2 * fx.params().group_interval_us);

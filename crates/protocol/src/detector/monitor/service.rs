@@ -27,7 +27,7 @@ pub struct PendingRequest {
     pub route: u8,
 }
 
-/// A service's state.
+/// A monitored service, with its requests in progress and its metrics.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Service {
     /// The number of times the service has booted.

@@ -78,7 +78,8 @@ fn page_follows_hold_and_group_wait() {
     assert!(!cluster.on_call().firing.contains(&(AlertKind::Down, n(5))));
 }
 
-/// Covers a crashed target, a removed target and a deleted job.
+/// A crashed target is reported down and a removed one goes stale, but a deleted job keeps its last samples
+/// until the lookback window ends.
 #[test]
 fn crashed_removed_and_deleted_targets_differ() {
     let value = |cluster: &Cluster, target: u16| cluster.monitor().targets[&n(target)].value;

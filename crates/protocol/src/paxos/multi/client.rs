@@ -25,7 +25,7 @@ pub struct PendingRequest {
 pub struct Client {
     /// The outstanding request, if any.
     pub call: Option<PendingRequest>,
-    /// The commands not yet started, oldest first.
+    /// The commands not yet started, with their operation ids, oldest first.
     pub queue: VecDeque<(u64, Command)>,
     /// The 0-based index of the proposer to contact, modulo the number of proposers.
     #[serde(rename = "turn")]

@@ -15,8 +15,8 @@ const CHECKPOINT_INTERVAL: usize = 32;
 /// The chosen entries, as a checkpoint and those learned since.
 ///
 /// A replica can learn faster than its disk writes, and every pending write holds a version of the log. Successive
-/// journals differ by one list node, whereas successive maps differ by about a kilobyte. Journals compare, hash and
-/// serialise as their [entries](Journal::entries).
+/// journals differ by one list node, whereas successive maps differ by about a kilobyte. Journals compare, hash
+/// and serialise as their [entries](Journal::entries).
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
     checkpoint: BySlot<Entry>,

@@ -52,7 +52,7 @@ pub struct Proposer {
     pub proposals: VecMap<u64, Entry>,
     /// The acceptances received for `proposals`.
     pub tally: Tally,
-    /// The requests queued until this proposer becomes leader.
+    /// The requests queued until this proposer becomes leader, as (client, operation id, command).
     pub waiting: VecDeque<(NodeId, u64, Command)>,
 }
 
@@ -293,7 +293,7 @@ impl Proposer {
         }
     }
 
-    /// Records a chosen entry. A leader also responds to the clients whose commands this applies.
+    /// Records a chosen entry. A leader also responds to the clients whose commands are applied as a result.
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.proposals.remove(&slot);
         self.tally.remove(&slot);

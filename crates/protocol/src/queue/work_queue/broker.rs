@@ -29,7 +29,7 @@ pub struct Channel {
     pub unacked: VecSet<u64>,
 }
 
-/// The broker's state.
+/// The broker's queue and its connections to workers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Broker {
     /// All messages by queue position, including unacknowledged deliveries.

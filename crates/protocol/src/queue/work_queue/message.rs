@@ -15,7 +15,7 @@ pub enum Message {
     Publish { stamp: RecordId, value: u32 },
     /// Confirms that a message is durable.
     Confirm { stamp: RecordId },
-    /// Opens the numbered connection, and doubles as the worker's heartbeat.
+    /// Opens the connection with this sequence number. Repeating it serves as the worker's heartbeat.
     Consume { connection: u32 },
     /// Delivers a message to a worker.
     Deliver { place: u64, stamp: RecordId, value: u32, times: u32 },
@@ -115,7 +115,7 @@ pub enum Note {
     Dropped { stamp: RecordId, value: u32, times: u32 },
     /// A worker finished processing a message.
     Processed { stamp: RecordId, value: u32, times: u32 },
-    /// A poison message crashed a worker.
+    /// A poison message crashed a worker that held `held` messages, including that one.
     Poisoned { value: u32, held: u64 },
     /// The broker discarded a duplicate publish.
     Duplicate { value: u32 },

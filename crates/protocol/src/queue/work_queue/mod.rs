@@ -107,7 +107,7 @@ pub enum Stable {
     Blank,
     /// The broker's messages by queue position, and the next position.
     Broker(faultscope_core::collections::PersistentMap<u64, QueuedMessage>, u64),
-    /// A worker's connection count.
+    /// The sequence number of a worker's latest connection.
     Worker(u32),
 }
 

@@ -10,10 +10,10 @@ use super::super::log::RecordId;
 use super::message::{Message, Note, Reply, Timer};
 use super::{NodeEffects, Rule, Stable, WorkQueueNode, broker_id};
 
-/// A worker's state.
+/// A worker's connection to the broker and the messages delivered on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Worker {
-    /// The number of the current connection (durable).
+    /// The sequence number of the current connection (durable).
     pub connection: u32,
     /// The prefetched messages, oldest first, as `(position, ID, value, delivery count)`.
     pub held: VecDeque<(u64, RecordId, u32, u32)>,

@@ -162,8 +162,8 @@ impl Cluster {
         self.command(c(1), body);
     }
 
-    /// Returns the given change in a sequence that removes and re-adds each server in turn. Joint consensus
-    /// combines a removal and an addition.
+    /// Returns change `number`, counting from 1, of a sequence that removes and re-adds each server in turn.
+    /// Joint consensus combines a removal and an addition.
     fn membership_change(&self, number: u64) -> Command {
         let servers = self.nodes.len() as u64 - 1;
         let server = |number: u64| n((number % servers) as u16 + 1);

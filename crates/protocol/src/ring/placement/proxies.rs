@@ -22,9 +22,9 @@ pub enum Proxy {
     HaproxySdbm,
     /// HAProxy, `hash-type consistent djb2`: also unmixed.
     HaproxyDjb2,
-    /// nutcracker's default: the lower half of a 64-bit hash.
+    /// nutcracker's default hash: the lower 32 bits of 64-bit FNV-1a.
     Nutcracker,
-    /// nutcracker, `hash: crc32`: 15 bits.
+    /// nutcracker, `hash: crc32`: a CRC-32 truncated to 15 bits.
     NutcrackerCrc32,
 }
 

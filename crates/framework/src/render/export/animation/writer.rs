@@ -12,7 +12,8 @@ use crate::lab::units::{format_scaled, parse_scaled};
 /// The attributes that position an element or give its size. All others describe its paint.
 const GEOMETRY: [&str; 14] =
     ["x", "y", "cx", "cy", "x1", "y1", "x2", "y2", "width", "height", "r", "rx", "d", "points"];
-/// The longest range of frames for which an element counts as moving, so that whole pixels are precise enough.
+/// The maximum number of frames for which an element can be visible and still count as moving. A moving element's
+/// position is rounded to whole pixels.
 const MAX_MOVING_FRAMES: u32 = 2;
 
 /// One SVG element, split into its parts.

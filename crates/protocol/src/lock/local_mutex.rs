@@ -11,14 +11,14 @@ use super::{Lock, NodeEffects};
 
 /// The volatile state of a mutex.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Mutex {
+pub struct LocalMutex {
     /// The current holder, if any.
     pub holder: Option<LockAttemptId>,
     /// Waiters in arrival order.
     pub queue: VecDeque<LockAttemptId>,
 }
 
-impl Mutex {
+impl LocalMutex {
     pub(super) fn handle(&mut self, input: Input<Lock>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body: Message::Lock { owner } } => self.lock(from, owner, fx),
