@@ -214,7 +214,7 @@ fn mermaid_parses_export_of_every_lesson() {
         ));
         result.as_str().unwrap().to_owned()
     };
-    // Parsing is slow, so skip a diagram whose lines have all been parsed, apart from their numbers.
+    // Parsing is slow and each line is a statement, so skip lines that differ from earlier ones only in numbers.
     let mut seen = std::collections::BTreeSet::new();
     let mut parsed = Vec::new();
     for lab in LABS {
@@ -225,9 +225,11 @@ fn mermaid_parses_export_of_every_lesson() {
             for lang in Lang::ALL {
                 let text =
                     capture_output(|out| export::mermaid(&session, session.len(), lang, out).map(|_| ()));
-                let known = seen.len();
-                seen.extend(text.lines().map(|line| line.replace(|ch: char| ch.is_ascii_digit(), "")));
-                if seen.len() > known || is_exhaustive() {
+                let (header, body) = text.split_once('\n').unwrap();
+                let mut is_new = |line: &str| seen.insert(line.replace(|ch: char| ch.is_ascii_digit(), ""));
+                let lines: Vec<&str> = body.lines().filter(|line| is_new(line) || is_exhaustive()).collect();
+                if !lines.is_empty() {
+                    let text = format!("{header}\n{}\n", lines.join("\n"));
                     assert_eq!(diagram_type(&mut page, &text), "sequence", "{run}");
                     parsed.push(text);
                 }
