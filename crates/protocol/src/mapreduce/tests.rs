@@ -71,6 +71,27 @@ fn run_tasks(cluster: &mut Cluster) {
     }
 }
 
+/// A delayed heartbeat may list blocks that the worker has since dropped.
+#[test]
+fn delayed_heartbeat_does_not_revive_a_dead_worker() {
+    let mut cluster = new_cluster(params());
+    let WorkerInfo { beat: (life, beat), rack, blocks } = master(&cluster).workers[&n(2)].clone();
+    let heartbeat = |beat| Message::Heartbeat {
+        life,
+        beat,
+        rack,
+        blocks: blocks.clone(),
+        job: 0,
+        tasks: Vec::new(),
+        waits: false,
+    };
+    cluster.fire(n(1), Timer::Silence(n(2)));
+    cluster.inject_message(n(2), n(1), heartbeat(beat));
+    assert!(!master(&cluster).workers.contains_key(&n(2)));
+    cluster.inject_message(n(2), n(1), heartbeat(beat + 1));
+    assert!(master(&cluster).workers.contains_key(&n(2)));
+}
+
 /// Matches Spark's behaviour with `spark.task.maxFailures`.
 #[test]
 fn job_aborts_after_max_failures() {
