@@ -118,12 +118,6 @@ fn views_at_width(width: u32) -> impl Iterator<Item = View> {
     pairs.map(move |(theme, language)| View { theme, language, ..window })
 }
 
-/// Returns one view per width, alternating theme and language. The exhaustive tier has both at each width.
-fn sample_views() -> impl Iterator<Item = View> {
-    let views = WIDTHS.into_iter().flat_map(views_at_width).zip([true, false, false, true, true, false]);
-    views.filter_map(|(view, is_sampled)| (is_sampled || is_exhaustive()).then_some(view))
-}
-
 #[track_caller]
 fn assert_no_violations(violations: &[String]) {
     assert!(violations.is_empty(), "\n{}\n", violations.join("\n"));
@@ -199,7 +193,7 @@ fn labs_have_no_violations() {
 
 fn sheets_have_no_violations() {
     let mut violations = Vec::new();
-    for (view_index, view) in sample_views().enumerate() {
+    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
         let lab = LABS[view_index % LABS.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 40)), view);
         wait_for_lab(&mut audit.page, lab.id);
@@ -275,7 +269,7 @@ fn phone_tabs_have_no_violations() {
 
 fn lessons_have_no_violations() {
     let mut violations = Vec::new();
-    for (view_index, view) in sample_views().enumerate() {
+    for (view_index, view) in WIDTHS.into_iter().flat_map(views_at_width).enumerate() {
         let labs: Vec<_> = LABS.iter().filter(|lab| !lab.lessons.is_empty()).collect();
         let lab = labs[view_index % labs.len()];
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);

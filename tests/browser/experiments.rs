@@ -11,7 +11,7 @@ use super::lab_page::text_content;
 checks![EveryLab(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
 
 /// Trials per series, kept small for speed.
-const TRIALS: u64 = 4;
+const TRIALS: u64 = 12;
 
 /// Opens the experiments sheet and selects an experiment by index.
 fn select_experiment(page: &mut Page, index: usize) {

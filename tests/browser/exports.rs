@@ -216,7 +216,7 @@ fn mermaid_parses_export_of_every_lesson() {
     };
     // Parsing is slow and each line is a statement, so skip lines that differ from earlier ones only in numbers.
     let mut seen = std::collections::BTreeSet::new();
-    let mut parsed = Vec::new();
+    let mut parsed = 0;
     for lab in LABS {
         let lessons = lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap().run);
         for run in lessons.chain([spec_at_step(lab, 0).parse().unwrap()]) {
@@ -231,14 +231,17 @@ fn mermaid_parses_export_of_every_lesson() {
                 if !lines.is_empty() {
                     let text = format!("{header}\n{}\n", lines.join("\n"));
                     assert_eq!(diagram_type(&mut page, &text), "sequence", "{run}");
-                    parsed.push(text);
+                    let malformed = text.replacen("->>", "-", 1);
+                    assert!(
+                        text == malformed || diagram_type(&mut page, &malformed).starts_with("refused"),
+                        "{run}"
+                    );
+                    parsed += 1;
                 }
             }
         }
     }
-    let malformed = parsed.iter().find(|text| text.contains("->>")).unwrap().replacen("->>", "-", 1);
-    assert!(diagram_type(&mut page, &malformed).starts_with("refused"), "{malformed}");
-    assert!(parsed.len() >= 2 * LABS.len());
+    assert!(parsed >= 2 * LABS.len());
     page.finish();
 }
 

@@ -14,7 +14,7 @@ use super::lab_page::{
 
 checks![
     SampleLabs(crash_and_restart_are_recorded_in_url),
-    SampleLabs(undo_restores_diagram_and_url),
+    EveryLab(undo_restores_diagram_and_url),
     Once(fault_tool_applies_to_next_click),
     SampleLabs(dragged_line_partitions_until_healed),
     Once(line_that_separates_no_nodes_shows_notice),

@@ -15,7 +15,7 @@ checks![
     SampleLabs(playback_advances_until_paused),
     SampleLabs(playhead_follows_mouse_drag),
     Once(keys_change_speed),
-    SampleLabs(runs_to_next_message_and_decision)
+    EveryLab(runs_to_next_message_and_decision)
 ];
 
 /// Returns a mid-run step whose successor changes the diagram, by delivering a message after time has passed.
