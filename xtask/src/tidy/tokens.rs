@@ -250,6 +250,7 @@ mod tests {
 
     #[test]
     fn matches_token_patterns() {
+        // This is only input for the tokenizer; nothing sleeps.
         let list = tokenize("thread::sleep(x)").unwrap();
         assert!(starts_with_pattern(&list, "thread : : sleep"));
         assert!(!starts_with_pattern(&list, "thread : sleep"));
