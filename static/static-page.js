@@ -12,7 +12,8 @@
   const updateProgress = () => {
     const completed = new Set(readStorage('stories').split(' '));
     for (const lesson of document.querySelectorAll('[data-lesson]')) {
-      lesson.classList.toggle('done', completed.has(lesson.dataset.lesson));
+      const names = [lesson.dataset.lesson, ...lesson.dataset.formerIds?.split(' ') ?? []];
+      lesson.classList.toggle('done', names.some((name) => completed.has(name)));
     }
     // Only assigned lessons count, not the further lessons inside `details`.
     const total = document.querySelectorAll('[data-lesson]:not(details *)').length;

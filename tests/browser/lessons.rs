@@ -111,6 +111,7 @@ fn open_question_hides_revealing_verdicts() {
     // “A restart is noticed” is violated at this step, and the question asks who noticed the restart.
     let view = View { reduced_motion: true, ..View::DESKTOP };
     let run = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life";
+    // The link uses the lesson's former id, which must keep its step.
     let mut page = Page::open(&format!("#{run};pstory_quick-restart_2"), view);
     wait_for_lab(&mut page, "detector");
     wait_for_lesson_text(&mut page);

@@ -82,6 +82,8 @@ pub(crate) struct Lesson {
 struct Redirect {
     from: String,
     to: String,
+    /// Whether only the id changed. Otherwise, the lesson was merged into another.
+    renamed: bool,
 }
 
 /// A variant or experiment. Only flawed variants have `flaw` and `code`.
@@ -125,6 +127,11 @@ impl Lab {
         let id =
             self.redirects.iter().find(|redirect| redirect.from == id).map_or(id, |redirect| &redirect.to);
         self.lessons.iter().find(|lesson| lesson.id == id)
+    }
+
+    /// Returns the ids that a lesson had before it was renamed.
+    pub(crate) fn former_lesson_ids(&self, id: &str) -> impl Iterator<Item = &str> {
+        self.redirects.iter().filter(move |it| it.renamed && it.to == id).map(|it| it.from.as_str())
     }
 
     /// Returns the URL of a lesson, relative to the site's pages.
@@ -200,7 +207,7 @@ pub(crate) fn test_lab() -> Lab {
         "stories":[
             {"id":"one","title":{"en":"One","zh":"一"},"core":true,"steps":5,"questions":1,"exercise":true},
             {"id":"two","title":{"en":"T<o","zh":"二"},"core":false,"steps":3,"questions":0,"exercise":false}],
-        "redirects":[{"from":"old","to":"two"}],
+        "redirects":[{"from":"old","to":"two","renamed":false},{"from":"first","to":"one","renamed":true}],
         "experiments":[{"id":"e","title":{"en":"E","zh":"戊"}},{"id":"f","title":{"en":"F","zh":"己"}}],
         "terms":[{"name":{"en":"Quorum","zh":"法定人数"},"sentence":{"en":"Enough.","zh":"够了。"},"lesson":"one"}]}"#;
     serde_json::from_str(json).unwrap()

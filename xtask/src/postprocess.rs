@@ -189,10 +189,10 @@ mod tests {
     #[test]
     fn recognizes_only_lesson_paths() {
         let lesson = |path: &str| parse_lesson_path(Path::new(path));
-        let name = ("raft".to_owned(), "figure-8".to_owned());
-        assert_eq!(lesson("raft/lessons/figure-8.lesson"), Some(name));
+        let name = ("raft".to_owned(), "prevote".to_owned());
+        assert_eq!(lesson("raft/lessons/prevote.lesson"), Some(name));
         assert_eq!(lesson("raft/lessons/notes.md"), None);
-        assert_eq!(lesson("raft/figure-8.lesson"), None);
+        assert_eq!(lesson("raft/prevote.lesson"), None);
         assert_eq!(lesson("raft/mod.rs"), None);
     }
 

@@ -83,8 +83,12 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
     let (family, question) = lab.family.title_and_question();
     let variants: Vec<Value> = lab.variants.iter().map(|variant| variant_json(*variant)).collect();
     let lessons = glossary::lessons(lab)?;
-    let redirects: Vec<Value> =
-        lab.lesson_redirects.iter().map(|(from, to)| json!({"from": from, "to": to})).collect();
+    let redirects: Vec<Value> = [(lab.lesson_redirects, false), (lab.renamed_lessons, true)]
+        .iter()
+        .flat_map(|(ids, renamed)| {
+            ids.iter().map(move |(from, to)| json!({"from": from, "to": to, "renamed": renamed}))
+        })
+        .collect();
     let experiments: Vec<Value> = lab
         .experiments
         .iter()

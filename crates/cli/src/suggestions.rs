@@ -116,8 +116,8 @@ pub(crate) fn invocation_for(arg: &str) -> Option<Vec<String>> {
     if let Some(lab) = labs().find(has_variant) {
         return args(&["run", lab.id, "--variant", name]);
     }
-    if let Some(lab) = labs().find(|lab| lab.lessons.iter().any(|lesson| lesson.id == name)) {
-        return args(&["lesson", &format!("{}/{name}", lab.id)]);
+    if let Some((lab, lesson)) = labs().find_map(|lab| Some((lab, lab.lesson(name)?))) {
+        return args(&["lesson", &format!("{}/{}", lab.id, lesson.id)]);
     }
     experiment(arg).and_then(|_| args(&["experiment", arg]))
 }

@@ -454,7 +454,10 @@ fn lists_core_and_further_lessons() {
 #[test]
 fn retired_lesson_ids_are_redirected() {
     for lab in labs() {
-        for redirect in lab["redirects"].as_array().expect("redirects") {
+        // The conformance tests resolve every old id, so one merged and one renamed lesson suffice here.
+        let redirects = lab["redirects"].as_array().expect("redirects");
+        let first = |renamed: bool| redirects.iter().find(|redirect| redirect["renamed"] == renamed);
+        for redirect in [false, true].into_iter().filter_map(first) {
             let [old, new] =
                 ["from", "to"].map(|key| format!("{}/{}", as_str(&lab["id"]), as_str(&redirect[key])));
             assert_eq!(stdout_of(&["lesson", &old]), stdout_of(&["lesson", &new]));
@@ -816,7 +819,7 @@ fn unusable_seed_gets_a_replacement() {
     let starting_links = |seeds: &[u8]| {
         std::fs::write(&file, seeds).expect("a file");
         let output =
-            invoke(&["grade", "--goal", "balance/patient-client", "--seeds", &file.to_string_lossy()]);
+            invoke(&["grade", "--goal", "balance/coordinated-omission", "--seeds", &file.to_string_lossy()]);
         (output.status.code(), utf8(&output.stdout).lines().count(), utf8(&output.stderr))
     };
     let class: String = (100..110).map(|seed| format!("s{seed}\t{seed}\n")).collect();
@@ -871,7 +874,7 @@ fn unknown_lesson_lists_those_of_its_lab() {
 fn grading_picks_seeds_for_names() {
     let links = |names: &[u8]| {
         let file = temp_file("names", names);
-        stdout_of(&["grade", "--goal", "election/tie", "--seeds", &file])
+        stdout_of(&["grade", "--goal", "election/random-number-tie", "--seeds", &file])
     };
     let (class, alone) = (links(b"ada\nbo\ncy\n"), links(b"bo\n"));
     let distinct: std::collections::BTreeSet<_> =
@@ -890,7 +893,7 @@ fn grading_cannot_be_cheated() {
 
     // Crashing a zone counts as one action per node against the goal's budget.
     submit("ada/1.txt", "election:unique-max;r1;s1;@1000cut.n1_n2;@100000+5heal;@1005349crash.z1");
-    let result = utf8(&grade("election/two-sides").stdout);
+    let result = utf8(&grade("election/random-number-partition").stdout);
     assert!(result.starts_with("ada\t") && !result.contains("\treached\t"), "{result}");
 
     // A student who submits two files is counted once.

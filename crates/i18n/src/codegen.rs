@@ -295,15 +295,19 @@ impl Generator {
                 format!("/{}", path.display())
             );
         }
-        let mut redirects = String::new();
-        for entry in lab.children.iter().filter(|entry| entry.keyword == "redirect") {
-            let is_listed = |id: &str| {
-                core_ids.split_whitespace().chain(more_ids.split_whitespace()).any(|known| known == id)
-            };
-            let ids = entry.rest.split_once(' ').filter(|(old, new)| !is_listed(old) && is_listed(new));
-            let message = "expected redirect REMOVED-LESSON LISTED-LESSON";
-            redirects += &format!("{:?},", ids.ok_or_else(|| CodegenError::new(entry.line, message))?);
-        }
+        let is_listed = |id: &str| {
+            core_ids.split_whitespace().chain(more_ids.split_whitespace()).any(|known| known == id)
+        };
+        let id_pairs = |keyword: &str| -> Result<String, CodegenError> {
+            let mut pairs = String::new();
+            for entry in lab.children.iter().filter(|entry| entry.keyword == keyword) {
+                let ids = entry.rest.split_once(' ').filter(|(old, new)| !is_listed(old) && is_listed(new));
+                let message = format!("expected {keyword} REMOVED-LESSON LISTED-LESSON");
+                pairs += &format!("{:?},", ids.ok_or_else(|| CodegenError::new(entry.line, message))?);
+            }
+            Ok(pairs)
+        };
+        let (redirects, renamed) = (id_pairs("redirect")?, id_pairs("renamed")?);
         let Self {
             properties,
             rules,
@@ -323,7 +327,8 @@ impl Generator {
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             lesson_redirects: &[{redirects}], scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
+             lesson_redirects: &[{redirects}], renamed_lessons: &[{renamed}],\n\
+             scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
              variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\",\n}};\n",
             location_comment(&self.file, lab),
             lab.rest,
@@ -344,6 +349,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             "lessons",
             "more-lessons",
             "redirect",
+            "renamed",
             "import",
         ],
         "property" => &["en:", "zh:", "description", "evidence"],

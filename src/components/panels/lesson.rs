@@ -235,7 +235,7 @@ fn end_view(
         .iter()
         .skip(current.map_or(0, |current| current + 1))
         .chain(lab.lessons.iter().take(current.unwrap_or(0)));
-    let uncompleted = following.clone().find(|lesson| !progress::is_completed(lab.id, lesson.id));
+    let uncompleted = following.clone().find(|lesson| !progress::is_completed(lab, lesson.id));
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
     let next_lab = next_lab_link(lab, &lesson.lesson().id, lang);
     html! {
@@ -438,7 +438,7 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
 /// Renders the lab's problem statement and a button for the first uncompleted lesson. The style sheet shows
 /// it only in the *Learn* view.
 fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
-    let uncompleted = lab.lessons.iter().find(|lesson| !progress::is_completed(lab.id, lesson.id));
+    let uncompleted = lab.lessons.iter().find(|lesson| !progress::is_completed(lab, lesson.id));
     let Some(source) = uncompleted.or(lab.lessons.first()) else { return html! {} };
     let onclick = cx.on_click(LessonIntent::Open(source.id));
     html! {
@@ -494,7 +494,7 @@ fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
         let lang = cx.lang;
         let name = source.title.get(lang);
         let onclick = cx.on_click(LessonIntent::Open(source.id));
-        let glyph = if progress::is_completed(lab.id, source.id) {
+        let glyph = if progress::is_completed(lab, source.id) {
             html! { <span class="pass">{ icon(Icon::Check) }<span class="visually-hidden">{ strings::DONE.get(lang) }</span></span> }
         } else {
             icon(Icon::Lesson)

@@ -91,9 +91,10 @@ impl LabPage {
         if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
             && let Some(source) = self.find_lesson(id)
         {
-            // If the id was redirected to another lesson, the link's run and step do not apply, so start from
-            // the beginning.
-            return self.load_lesson(ctx, source, (source.id == id).then_some(step));
+            // If the lesson was merged into another, the link's run and step do not apply, so start from the
+            // beginning.
+            let is_same_lesson = source.id == self.handle.read().lab().current_lesson_id(id);
+            return self.load_lesson(ctx, source, is_same_lesson.then_some(step));
         }
         if let Some(param) = lesson_progress::find_link_token(&panels) {
             self.notice =
@@ -243,7 +244,7 @@ impl LabPage {
             let lab = self.handle.read().lab();
             let belongs_to_lab = lab.lessons.iter().any(|source| source.id == lesson.lesson().id);
             if belongs_to_lab && self.user_lesson.is_none() && lesson.is_solved() {
-                progress::mark_completed(lab.id, &lesson.lesson().id);
+                progress::mark_completed(lab, &lesson.lesson().id);
             }
             self.highlighted_nodes.clear();
             self.handle.write(Session::play_initial_span);

@@ -162,8 +162,16 @@ fn render_lessons<'a>(
     let mut items = String::new();
     for lesson in lessons {
         let exercise = format!("<em>{}</em> · ", labels.get("exercise")?);
+        // Progress may have been saved under a former id.
+        let former: Vec<String> =
+            lab.former_lesson_ids(&lesson.id).map(|id| format!("{}/{id}", lab.id)).collect();
+        let former = if former.is_empty() {
+            String::new()
+        } else {
+            format!(" data-former-ids=\"{}\"", former.join(" "))
+        };
         items += &format!(
-            "<li data-lesson=\"{}/{}\"><a href=\"{}\">{}</a><small>{}{}</small></li>\n",
+            "<li data-lesson=\"{}/{}\"{former}><a href=\"{}\">{}</a><small>{}{}</small></li>\n",
             lab.id,
             lesson.id,
             lab.lesson_url(&lesson.id),
@@ -220,6 +228,10 @@ mod tests {
         let page = render_course("  labs a\n  practice a/one a/old\n").unwrap();
         assert!(page.contains("2 lessons · about 10 min") && !page.contains("<details>"), "{page}");
         assert_eq!(page.matches("data-lesson").count(), 2);
+        assert!(
+            page.contains("\"a/one\" data-former-ids=\"a/first\">") && page.contains("\"a/two\">"),
+            "{page}"
+        );
     }
 
     #[test]

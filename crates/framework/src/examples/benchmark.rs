@@ -188,6 +188,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     spelling: &[],
     lessons: &[],
     lesson_redirects: &[],
+    renamed_lessons: &[],
     tools: &[],
     experiments: &[],
     products: &[],

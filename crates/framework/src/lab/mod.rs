@@ -113,6 +113,9 @@ pub struct Lab {
     pub lessons: &'static [LessonSource],
     /// Redirects for merged lessons, as `(old id, current id)`.
     pub lesson_redirects: &'static [(&'static str, &'static str)],
+    /// Lessons whose id changed, as `(old id, current id)`. Unlike a merged lesson, a renamed one keeps its steps,
+    /// so old links and saved progress still apply to it.
+    pub renamed_lessons: &'static [(&'static str, &'static str)],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.
@@ -156,10 +159,16 @@ impl Lab {
         self.variants.iter().copied().find(|variant| variant.info().id == id)
     }
 
-    /// Looks up a lesson by id, following a redirect if it was merged into another.
+    /// Looks up a lesson by id, following a redirect if it was renamed or merged into another.
     pub fn lesson(&self, id: &str) -> Option<&'static LessonSource> {
+        let id = self.current_lesson_id(id);
         let id = self.lesson_redirects.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new);
         self.lessons.iter().find(|lesson| lesson.id == id)
+    }
+
+    /// Returns the current id of a renamed lesson, and any other id unchanged.
+    pub fn current_lesson_id<'a>(&self, id: &'a str) -> &'a str {
+        self.renamed_lessons.iter().find(|(old, _)| *old == id).map_or(id, |(_, new)| new)
     }
 
     /// Looks up a property's strings by id.

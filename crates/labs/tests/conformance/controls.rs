@@ -1,4 +1,4 @@
-//! Tests of each lab's opening scenario, direct controls and core lessons.
+//! Tests of each lab's opening scenario, direct controls, core lessons and lesson ids.
 
 use std::mem::discriminant;
 
@@ -8,11 +8,14 @@ use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
 
-use super::harness::{Check, per_lab};
+use super::harness::{Check, once, per_lab};
 use super::{trial, variants};
 
-pub(super) const CHECKS: &[Check] =
-    &[per_lab!(controls_apply_and_go_into_the_link), per_lab!(core_path_is_short)];
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(controls_apply_and_go_into_the_link),
+    per_lab!(core_path_is_short),
+    once!(old_lesson_ids_resolve),
+];
 
 fn controls(session: &Session) -> Vec<Control> {
     session.variant().controls(session.world(), session.settings())
@@ -76,7 +79,17 @@ fn check_control(session: &Session, control: &Control) -> bool {
 fn core_path_is_short(lab: &'static Lab) {
     let core = lab.lessons.iter().filter(|lesson| lesson.is_core).count();
     assert!((3..=5).contains(&core), "{} has {core} core lessons", lab.id);
-    for (old, new) in lab.lesson_redirects {
-        assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
+}
+
+/// `published_lessons.txt` lists lesson ids that links may contain, so no line may ever be removed from it.
+fn old_lesson_ids_resolve() {
+    for name in include_str!("../published_lessons.txt").lines() {
+        let lesson = name.split_once('/').and_then(|(lab, id)| faultscope_labs::lab(lab)?.lesson(id));
+        assert!(lesson.is_some(), "{name} needs a `renamed` or `redirect` line in its lab's catalogue");
+    }
+    for lab in faultscope_labs::all_labs() {
+        for (old, new) in lab.lesson_redirects.iter().chain(lab.renamed_lessons) {
+            assert_eq!(lab.lesson(old).map(|lesson| lesson.id), Some(*new));
+        }
     }
 }
