@@ -28,7 +28,7 @@
     },
   };
   // The attributes that a fenced block may also set. `crates/cli/src/markdown.rs` has the same list.
-  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'story', 'lesson-src', 'story-src', 'start', 'end', 'speed', 'loop',
+  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'loop',
     'caption', 'title', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
   const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
   const UNLOAD_DELAY_MS = 3000;
@@ -226,12 +226,12 @@
     }
 
     #isLesson() {
-      const { lessonText, lesson, story, run } = this.#options;
-      return Boolean(lessonText || lesson || story || this.#lessonUrl() || run?.includes('lesson='));
+      const { lessonText, lesson, run } = this.#options;
+      return Boolean(lessonText || lesson || this.#lessonUrl() || run?.includes('lesson='));
     }
 
     #lessonUrl() {
-      return this.#options['lesson-src'] || this.#options['story-src'];
+      return this.#options['lesson-src'];
     }
 
     #isSet(name) {
@@ -330,7 +330,7 @@
       const options = this.#options;
       const params = new URLSearchParams({ managed: '', theme: this.#theme(), lang: this.#language() });
       for (const name of ['start', 'end', 'speed']) if (options[name]) params.set(name, options[name]);
-      if (options.lesson || options.story) params.set('lesson', options.lesson || options.story);
+      if (options.lesson) params.set('lesson', options.lesson);
       if (this.#isSet('loop')) params.set('loop', '');
       const loopsAtOnce = this.#isSet('loop') && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       if (this.#state) for (const command of resumeCommands(this.#state)) params.append('resume', command);
@@ -436,7 +436,7 @@
       if (state.paused !== (before?.paused ?? true)) emit(state.paused ? 'pause' : 'play');
       if (state.timeUs !== before?.timeUs || state.step !== before?.step) emit('timeupdate');
       if (lesson && lesson.step !== before?.lesson?.step) {
-        for (const type of ['lessonstep', 'storystep']) emit(type, { step: lesson.step, count: lesson.count, text: lesson.text });
+        emit('lessonstep', { step: lesson.step, count: lesson.count, text: lesson.text });
       }
       for (const verdict of state.verdicts.filter(({ violated }) => violated)) {
         if (!before?.verdicts.some((old) => old.property === verdict.property && old.violated)) emit('violation', verdict);

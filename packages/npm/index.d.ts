@@ -43,8 +43,6 @@ export interface FaultScopeEventMap {
   pause: CustomEvent<null>;
   timeupdate: CustomEvent<null>;
   lessonstep: CustomEvent<LessonStepDetail>;
-  /** An alias of `lessonstep`. */
-  storystep: CustomEvent<LessonStepDetail>;
   violation: CustomEvent<Verdict>;
   goal: CustomEvent<null>;
   ended: CustomEvent<null>;

@@ -8,7 +8,6 @@ use super::harness::{Page, Server, Theme, View, checks, dist_dir, serve, workspa
 use super::site_fixtures::{self, TempDir};
 
 checks![
-    Once(story_attribute_is_alias_of_lesson),
     Once(title_card_defers_loading_until_clicked),
     Once(embedded_lesson_opens_immediately),
     Once(wheel_over_embed_scrolls_host_page),
@@ -499,16 +498,5 @@ fn share_snippet_keeps_height_in_narrow_column() {
     assert!(diagram_height.as_u64().unwrap() >= 240, "the diagram is only {diagram_height} px high");
     let are_shown = "['.timeline-container', '.restart'].every(it => inside('fault-scope').querySelector(it).checkVisibility())";
     assert_eq!(page.eval(are_shown), true, "the timeline and the restart button should be shown");
-    page.finish();
-}
-
-fn story_attribute_is_alias_of_lesson() {
-    let fixture = EmbedFixture::new();
-    let mut page = fixture.open("plain/index.html", View::DESKTOP);
-    page.eval("document.querySelector('#lesson').removeAttribute('lesson'), true");
-    page.eval("document.querySelector('#lesson').setAttribute('story', 'first-election'), true");
-    click_card(&mut page, "#lesson");
-    wait_for_run(&mut page, "#lesson");
-    page.wait_for("inside('#lesson').querySelector('.lesson-nav')");
     page.finish();
 }

@@ -152,9 +152,9 @@ fn errors_are_shown_in_place() {
         (source(LESSON.replace("until", "untl")), "line 6: unexpected keyword".to_owned()),
         (source(LESSON.replace("servers=3", "srevers=3")), "line 2: ".to_owned()),
         (source("raft\nstrat 1s".to_owned()), "line 2: unknown attribute".to_owned()),
-        ("<fault-scope story-src=never.lesson></fault-scope>".to_owned(), "line 6: “time >= 99s".to_owned()),
+        ("<fault-scope lesson-src=never.lesson></fault-scope>".to_owned(), "line 6: “time >= 99s".to_owned()),
         (
-            "<fault-scope story-src=no.lesson></fault-scope>".to_owned(),
+            "<fault-scope lesson-src=no.lesson></fault-scope>".to_owned(),
             format!("{}no.lesson", fixture.site.url()),
         ),
         ("<fault-scope lab=raft lesson=ours></fault-scope>".to_owned(), "no lesson “ours”".to_owned()),

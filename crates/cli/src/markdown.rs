@@ -12,13 +12,11 @@ use crate::lesson::load_source;
 use crate::run::read_file;
 
 /// The attributes of `<fault-scope>` that a block may set.
-const ATTRIBUTES: [&str; 18] = [
+const ATTRIBUTES: [&str; 16] = [
     "run",
     "lab",
     "lesson",
-    "story",
     "lesson-src",
-    "story-src",
     "start",
     "end",
     "speed",
@@ -117,8 +115,8 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
         let (key, value) = text.split_once(' ').map_or((text, ""), |(key, value)| (key, value.trim()));
         match key {
             "run" | "lab" => run = Some((value, line)),
-            "lesson" | "story" => lesson_id = Some((value, line)),
-            "lesson-src" | "story-src" => file = Some((value, line)),
+            "lesson" => lesson_id = Some((value, line)),
+            "lesson-src" => file = Some((value, line)),
             "start" | "end" if !is_time(value) => {
                 return Err(error_at(
                     line,

@@ -8,7 +8,7 @@ import html
 import re
 from urllib.parse import unquote
 
-_NAMES = "lesson-src|story-src|poster|poster-dark"
+_NAMES = "lesson-src|poster|poster-dark"
 _LINE = re.compile(rf"^((?:{_NAMES})[ \t]+)(\S(?:.*\S)?)", re.MULTILINE)
 _START_TAG = re.compile(r"""<fault-scope(?:\s(?:[^"'>]|"[^"]*"|'[^']*')*)?>""")
 # Matches every attribute, so that a name inside another attribute's value is skipped.
