@@ -10,6 +10,7 @@
 pub mod balance;
 pub mod catalogue;
 pub mod commit;
+mod coordination;
 pub mod detector;
 pub mod election;
 pub mod failover;

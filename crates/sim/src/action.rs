@@ -282,6 +282,21 @@ impl InboxOrder {
 }
 
 impl Action {
+    /// Returns whether the action only issues a command or chooses among normal behaviours, such as which
+    /// message arrives next, rather than injecting or repairing a fault.
+    pub const fn is_benign(&self) -> bool {
+        matches!(
+            self,
+            Self::Command { .. }
+                | Self::Deliver(_)
+                | Self::FinishWrite(_)
+                | Self::Fire { .. }
+                | Self::Load(_)
+                | Self::Manual
+                | Self::Pick { .. }
+        )
+    }
+
     /// Returns the target node, if the action targets a single node.
     pub fn node(&self) -> Option<NodeId> {
         match self {

@@ -54,6 +54,22 @@ impl Observation {
     pub fn witnessed(values: &[(&'static str, &dyn ToString)]) -> Self {
         Self::Witnessed(to_evidence(values))
     }
+
+    /// Combines two observations of one step. Returns `self` if it is a violation or a witness, or if `next` is
+    /// not applicable, and `next` otherwise.
+    #[must_use]
+    pub fn combine(self, next: Self) -> Self {
+        match (&self, &next) {
+            (Self::Violated(_) | Self::Witnessed(_), _) | (_, Self::NotApplicable) => self,
+            _ => next,
+        }
+    }
+
+    /// Returns the first violation or witness, or else the last observation that applies. Consumes the whole
+    /// iterator.
+    pub fn most_severe(observations: impl Iterator<Item = Self>) -> Self {
+        observations.fold(Self::NotApplicable, Self::combine)
+    }
 }
 
 fn to_evidence(values: &[(&'static str, &dyn ToString)]) -> Evidence {

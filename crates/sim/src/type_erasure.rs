@@ -481,8 +481,11 @@ pub enum ParseCommandError {
 
 /// A function that generates a workload command from the parameters, the client, the 0-based command number and a
 /// source of randomness.
-pub type MakeCommand<P> =
-    fn(&<P as Protocol>::Params, NodeId, u64, &mut dyn Environment) -> <P as Protocol>::Command;
+pub type MakeCommand<P> = Box<
+    dyn Fn(&<P as Protocol>::Params, NodeId, u64, &mut dyn Environment) -> <P as Protocol>::Command
+        + Send
+        + Sync,
+>;
 
 /// A closed-loop workload: each client gets its next command after the previous one completes.
 pub struct ClientWorkload<P: Protocol> {

@@ -198,7 +198,7 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
                 start_us: 0..1_000,
                 think_us: 5_000..9_000,
                 count: u64::MAX,
-                make: |_, _, _, _| ToyCommand::Add,
+                make: Box::new(|_, _, _, _| ToyCommand::Add),
             }),
             parse_command: |tokens| match tokens {
                 ["add"] => Ok(ToyCommand::Add),

@@ -15,8 +15,9 @@ use serde_json::{Map, Value, json};
 use self::strings::{setting, variant};
 use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
-use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
+use crate::lab::model::{LabAssumptions, LabModel, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings, engine_settings};
+use crate::lab::view::{Formatters, LabView, StateFn};
 use crate::lab::{Assumptions, ClusterSpec, Lab};
 
 type World<'a> = TypedWorld<'a, Player>;
@@ -172,15 +173,12 @@ fn round(world: World<'_>, caught: u64) -> u64 {
 
 impl LabModel for BallModel {
     type Machine = Player;
-    type History = ();
-
-    const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
-    const STATE: StateFn<Player> = state;
 
     fn settings(&self) -> Vec<Setting> {
         let own = [setting::PLAYERS.number(2..=9, 5), setting::HOLD_US.micros(5_000)];
         own.into_iter().chain(engine_settings((1_000, 5_000), (0, 1_000))).collect()
     }
+
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Player> {
         let params = Params {
             hold_us: settings.number(setting::HOLD_US),
@@ -189,9 +187,22 @@ impl LabModel for BallModel {
         let factory = TypedFactory::without_commands(params);
         ClusterSpec::new(&[(settings.number(setting::PLAYERS) as u16, 0)], 0, factory)
     }
+
     fn properties(&self, _: &Settings) -> Vec<Property> {
         vec![Property::new("goes-on", PropertyKind::Eventually, TypedMonitor::boxed((), observe_progress))]
     }
+}
+
+impl LabAssumptions for BallModel {}
+
+impl LabView for BallModel {
+    type History = ();
+
+    const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
+
+    const STATE: StateFn<Player> = state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("R{epoch}");
+
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let Some(player) = node.machine() else { return NodeAppearance::default() };
         let epoch = round(world, player.caught);
@@ -203,19 +214,17 @@ impl LabModel for BallModel {
         let role = role.to_owned();
         NodeAppearance {
             epoch,
-            epoch_label: self.epoch_label(epoch),
+            epoch_label: Self::EPOCH_LABEL(epoch),
             outline,
             role,
             timer_arc: Some("throw"),
             ..NodeAppearance::default()
         }
     }
+
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
         let caught = world.servers().filter_map(Node::machine).map(|player| player.caught);
         round(world, caught.max().unwrap_or(0))
-    }
-    fn epoch_label(&self, epoch: u64) -> String {
-        format!("R{epoch}")
     }
 }
 

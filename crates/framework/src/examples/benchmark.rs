@@ -13,8 +13,9 @@ use serde_json::{Map, Value};
 
 use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
-use crate::lab::model::{Formatters, LabModel, StateFn, TypedCluster, VariantRow};
+use crate::lab::model::{LabAssumptions, LabModel, TypedCluster, VariantRow};
 use crate::lab::schema::{Setting, Settings};
+use crate::lab::view::{Formatters, LabView, StateFn};
 use crate::lab::{Assumptions, ClusterSpec, Correctness, Lab, LabFamily, MessageKind, Variant, VariantInfo};
 use crate::strings;
 
@@ -219,24 +220,33 @@ static INFO: VariantInfo = VariantInfo {
 
 impl LabModel for LargeClusterModel {
     type Machine = BenchNode;
+
+    fn settings(&self) -> Vec<Setting> {
+        Vec::new()
+    }
+
+    fn cluster_spec(&self, _: &Settings) -> TypedCluster<BenchNode> {
+        let factory = TypedFactory::without_commands((SendPattern::ToOne, 10_000));
+        ClusterSpec { writeback_delay_us: 0, ..ClusterSpec::new(&[(1_000, 0)], 0, factory) }
+    }
+
+    fn properties(&self, _: &Settings) -> Vec<Property> {
+        Vec::new()
+    }
+}
+
+impl LabAssumptions for LargeClusterModel {}
+
+impl LabView for LargeClusterModel {
     type History = ();
 
     const FORMATTERS: Formatters<BenchNode> = Formatters::<BenchNode>::without_commands(
         |message, _| message.name().to_owned(),
         |note, _| match *note {},
     );
+
     const STATE: StateFn<BenchNode> = state;
 
-    fn settings(&self) -> Vec<Setting> {
-        Vec::new()
-    }
-    fn cluster_spec(&self, _: &Settings) -> TypedCluster<BenchNode> {
-        let factory = TypedFactory::without_commands((SendPattern::ToOne, 10_000));
-        ClusterSpec { writeback_delay_us: 0, ..ClusterSpec::new(&[(1_000, 0)], 0, factory) }
-    }
-    fn properties(&self, _: &Settings) -> Vec<Property> {
-        Vec::new()
-    }
     fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
         let received = node.machine().map_or(0, |state| state.received);
         let outline = match node.id.number() % 50 {

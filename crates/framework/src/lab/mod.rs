@@ -1,4 +1,4 @@
-//! The interface that labs implement: the [`model::LabModel`] trait and the metadata in [`Lab`].
+//! The interface that labs implement: the traits in [`model`] and [`view`], and the metadata in [`Lab`].
 
 pub mod appearance;
 pub mod cli_tool;
@@ -19,6 +19,7 @@ pub mod request_liveness;
 pub mod schema;
 pub mod text_setting;
 pub mod units;
+pub mod view;
 
 use std::sync::Arc;
 
@@ -31,8 +32,12 @@ use serde_json::{Map, Value};
 
 use self::coding_task::CodingTask;
 use self::experiment::{Experiment, ProductPreset};
+#[cfg(doc)]
+use self::model::{LabAssumptions, LabModel};
 use self::on_call_console::OnCallConsole;
 use self::request_liveness::StallReason;
+#[cfg(doc)]
+use self::view::LabView;
 use crate::lab::appearance::{LegendSymbol, NodeAppearance};
 use crate::lab::cli_tool::Tool;
 use crate::lab::control::Control;
@@ -504,69 +509,52 @@ pub fn merge_fields<const N: usize>(objects: [Value; N]) -> Map<String, Value> {
 /// One implementation of a lab's topic: its state machine, settings, appearance and properties. Variants of a
 /// lab may run different protocols.
 ///
-/// This is the type-erased interface that the framework calls. Labs implement [`model::LabModel`].
+/// This is the type-erased interface that the framework calls. Labs implement [`LabModel`], [`LabAssumptions`]
+/// and [`LabView`] instead.
 pub trait Variant: Sync {
     /// Returns the variant's description, assumptions and claims.
     fn info(&self) -> &'static VariantInfo;
 
-    /// Returns the variant's own settings, followed by [`crate::lab::schema::engine_settings`].
+    /// See [`LabModel::settings`].
     fn settings(&self) -> Vec<Setting>;
 
-    /// Returns the commands that clients or the user can issue.
+    /// See [`LabModel::commands`].
     fn commands(&self) -> &'static [CommandSchema];
 
-    /// Returns the cluster to simulate under `settings`.
+    /// See [`LabModel::cluster_spec`].
     fn cluster_spec(&self, settings: &Settings) -> ClusterSpec;
 
-    /// Creates the properties to check, each in its initial state.
+    /// See [`LabModel::properties`].
     fn properties(&self, settings: &Settings) -> Vec<Property>;
 
-    /// Returns groups of interchangeable nodes for symmetry reduction. The search visits only one of the
-    /// states that differ by a permutation within a group. A group is sound if:
-    ///
-    /// - the protocol treats its nodes alike: none is distinguished, none wins by id, and nothing depends on
-    ///   the order in which a step sends messages;
-    /// - the properties treat them alike;
-    /// - states, messages and commands serialise a node as a bare [`NodeId`] value or key, never within a
-    ///   longer string or as a number, and omit nothing that affects future behaviour;
-    /// - order is irrelevant in any list, set or tuple that contains only nodes.
-    ///
-    /// The reduction is off while clients have workload left, because a generated command may name a node.
-    /// `crates/labs/tests/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
+    /// See [`LabModel::symmetry`].
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>>;
 
-    /// Returns the time that a healed world may need to satisfy its liveness properties, in microseconds.
-    /// Values below [`MIN_SETTLE_TIME_US`] are raised to it.
+    /// See [`LabAssumptions::settle_time_us`].
     fn settle_time_us(&self, settings: &Settings) -> u64;
 
-    /// Returns the time for which a restarted server still counts as down in the variant's assumptions, because it
-    /// has yet to recover data from its peers, in microseconds.
+    /// See [`LabAssumptions::recovery_time_us`].
     fn recovery_time_us(&self, settings: &Settings) -> u64;
 
-    /// Returns the constraints assumed of the settings. Violations are reported alongside a run's verdicts.
+    /// See [`LabAssumptions::setting_constraints`].
     fn setting_constraints(&self) -> &'static [SettingConstraint];
 
-    /// Returns the constraints assumed of the commands. Violations are reported alongside a run's verdicts.
+    /// See [`LabAssumptions::command_constraints`].
     fn command_constraints(&self) -> &'static [CommandConstraint];
 
-    /// Returns the lab's own faults that can hit a running node in its current state. They must not depend on
-    /// whether the variant is correct. The web build, which does not inject them, returns none.
+    /// See [`LabAssumptions::lab_faults`].
     fn lab_faults(&self, node: &Node, settings: &Settings) -> Vec<LabFault>;
 
-    /// Returns the key of the setting, if any, whose current value overrides the setting `key`.
+    /// See [`LabModel::overriding_setting`].
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str>;
 
-    /// Creates the meter for lab-specific impact figures, such as writes lost, if the lab has any.
+    /// See [`LabModel::impact_meter`].
     fn impact_meter(&self) -> Option<Box<dyn impact::ImpactMeter>>;
 
-    /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
-    /// crashed lock holder.
-    ///
-    /// Called when a request is overdue or its node has crashed. The framework itself detects paused and
-    /// partitioned nodes.
+    /// See [`LabModel::stall_reason`].
     fn stall_reason(&self, world: &World, settings: &Settings) -> Option<StallReason>;
 
-    /// Returns the coding task, if the variant's servers run a user's program.
+    /// See [`LabModel::coding_task`].
     fn coding_task(&self) -> Option<&'static CodingTask>;
 
     /// Returns whether the variant claims the property `id`. Every variant claims request liveness.
@@ -574,18 +562,10 @@ pub trait Variant: Sync {
         id == request_liveness::STRINGS.id || self.info().claims.contains(&id)
     }
 
-    /// Returns the length of a newly opened run, in microseconds.
-    fn initial_duration_us(&self) -> u64 {
-        2_000_000
-    }
-
-    /// Returns a node's state for traces and the inspector, or its durable state, if any, while it is down.
-    ///
-    /// The result must not contain floats or the keys `step`, `at_us`, `node`, `event` and `status`, and may
-    /// change only through the node's own steps.
+    /// See [`LabView::STATE`].
     fn state(&self, node: &Node) -> Map<String, Value>;
 
-    /// Returns a part of [`Variant::state`] that includes the field `key`, if the node has it.
+    /// See [`LabView::partial_state`].
     fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value>;
 
     /// Returns a short label for a message, such as `AppendEntries T2`. `verbose` allows the unabbreviated
@@ -598,39 +578,36 @@ pub trait Variant: Sync {
     /// Describes a command or reply, such as `x ← 3` or `ok`.
     fn describe_command(&self, body: &Payload, lang: Lang) -> String;
 
-    /// Returns a node's share of a conserved quantity, such as money, so that it can be summed over a cut.
-    /// Returns `None` if the node or lab has no such quantity.
+    /// See [`LabModel::conserved_quantity`].
     fn conserved_quantity(&self, node: &Node) -> Option<ConservedQuantity>;
 
-    /// Returns the on-call console, built from the data that one node has received, if the lab has one.
+    /// See [`LabView::console`].
     fn console(&self, world: &World, lang: Lang) -> Option<OnCallConsole>;
 
-    /// Returns a node's name, such as "Bank A", or an empty string if it is known only by its id. The name must
-    /// not change during a run, even while the node is down. A name that several nodes share, such as "Client",
-    /// is followed by the id in text.
+    /// See [`LabView::node_name`].
     fn node_name(&self, world: &World, node: &Node, lang: Lang) -> String;
 
-    /// Returns a summary of a node's state.
+    /// See [`LabView::appearance`].
     fn appearance(&self, world: &World, node: &Node, lang: Lang) -> NodeAppearance;
 
     /// Creates the recorder of the history that the diagram needs, if any.
     fn recorder(&self) -> Option<Box<dyn Recorder>>;
 
-    /// Draws every node and the lab's data. The renderer adds messages and partitions.
+    /// See [`LabView::draw`].
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 
-    /// Returns the presentation of a message in flight.
+    /// See [`LabView::message_style`].
     fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle;
 
-    /// Returns the two to four direct controls. Their number and kinds must not change during a run.
+    /// See [`LabView::controls`].
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control>;
 
-    /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
+    /// See [`LabView::timeline_epoch`].
     fn timeline_epoch(&self, world: &World) -> u64;
 
-    /// Returns whether `step` may have changed [`Variant::timeline_epoch`].
+    /// See [`LabView::may_change_epoch`].
     fn may_change_epoch(&self, step: &Step) -> bool;
 
-    /// Returns the label of an epoch, such as `T3`.
+    /// See [`LabView::EPOCH_LABEL`].
     fn epoch_label(&self, epoch: u64) -> String;
 }

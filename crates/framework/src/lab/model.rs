@@ -1,9 +1,9 @@
-//! The typed interface that labs implement, and its adapter to the type-erased [`Variant`].
+//! The typed traits for what a lab simulates and assumes, and the adapter to the type-erased [`Variant`].
 
-use faultscope_core::{NodeId, Protocol, Uninhabited};
+use faultscope_core::{NodeId, Protocol};
 use faultscope_sim::{
-    History, InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedFactory, TypedNode,
-    TypedRecorder, TypedWorld, World,
+    InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedFactory, TypedNode, TypedRecorder,
+    TypedWorld, World,
 };
 use serde_json::{Map, Value};
 
@@ -16,6 +16,7 @@ use crate::lab::impact::ImpactMeter;
 use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::request_liveness::StallReason;
 use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
+use crate::lab::view::LabView;
 use crate::lab::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, MIN_SETTLE_TIME_US,
     SettingConstraint, Variant, VariantInfo,
@@ -24,54 +25,14 @@ use crate::lab::{
 /// A cluster whose nodes all run the protocol `P`.
 pub type TypedCluster<P> = ClusterSpec<TypedFactory<P>>;
 
-/// A function that returns a node's state as JSON fields. See [`Variant::state`].
-pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
-
-/// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file.
-pub struct Formatters<P: Protocol> {
-    message: fn(&P::Message, bool) -> String,
-    note: fn(&P::Note, Lang) -> String,
-    command: fn(&P::Command, Lang) -> String,
-    reply: fn(&P::Reply, Lang) -> String,
-}
-
-impl<P: Protocol> Formatters<P> {
-    /// Creates the formatters behind [`Variant::describe_message`], [`Variant::describe_note`] and
-    /// [`Variant::describe_command`].
-    pub const fn new(
-        message: fn(&P::Message, bool) -> String,
-        note: fn(&P::Note, Lang) -> String,
-        command: fn(&P::Command, Lang) -> String,
-        reply: fn(&P::Reply, Lang) -> String,
-    ) -> Self {
-        Self { message, note, command, reply }
-    }
-}
-
-impl<P: Protocol<Command = Uninhabited, Reply = Uninhabited>> Formatters<P> {
-    /// Creates the formatters of a protocol that has no commands.
-    pub const fn without_commands(
-        message: fn(&P::Message, bool) -> String,
-        note: fn(&P::Note, Lang) -> String,
-    ) -> Self {
-        Self::new(message, note, |command, _| match *command {}, |reply, _| match *reply {})
-    }
-}
-
-/// The code shared by the variants that run one protocol: settings, cluster, properties and appearance.
+/// The simulation shared by the variants that run one protocol: settings, cluster, commands and properties.
 ///
-/// Each method has the contract of the [`Variant`] method of the same name. A [`VariantRow`] turns a model
-/// into a variant; see [`crate::examples::ball`] for a complete lab.
+/// The same type also implements [`LabAssumptions`] and [`LabView`], and a [`VariantRow`] turns it into a
+/// variant. See [`crate::examples::ball`] for a complete lab.
 pub trait LabModel: Sync {
     /// The state machine that every node runs.
     type Machine: Protocol;
-    /// The history that the diagram needs beyond the current state, or `()` for none.
-    type History: History<Self::Machine>;
 
-    /// The descriptions of messages, notes, commands and replies.
-    const FORMATTERS: Formatters<Self::Machine>;
-    /// The function that returns a node's state for traces and the inspector.
-    const STATE: StateFn<Self::Machine>;
     /// The commands of every variant. Override [`LabModel::commands`] instead if they differ by variant.
     const COMMANDS: &'static [CommandSchema] = &[];
 
@@ -89,13 +50,62 @@ pub trait LabModel: Sync {
     /// Creates the properties to check, each in its initial state.
     fn properties(&self, settings: &Settings) -> Vec<Property>;
 
-    /// Returns groups of interchangeable nodes for symmetry reduction.
+    /// Returns groups of interchangeable nodes for symmetry reduction. The search visits only one of the
+    /// states that differ by a permutation within a group. A group is sound if:
+    ///
+    /// - the protocol treats its nodes alike: none is distinguished, none wins by id, and nothing depends on
+    ///   the order in which a step sends messages;
+    /// - the properties treat them alike;
+    /// - states, messages and commands serialise a node as a bare [`NodeId`] value or key, never within a
+    ///   longer string or as a number, and omit nothing that affects future behaviour;
+    /// - order is irrelevant in any list, set or tuple that contains only nodes.
+    ///
+    /// The reduction is off while clients have workload left, because a generated command may name a node.
+    /// `crates/labs/tests/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
         let _ = settings;
         Vec::new()
     }
 
+    /// Returns the key of the setting, if any, whose current value overrides the setting `key`.
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        let _ = (key, settings);
+        None
+    }
+
+    /// Creates the meter for lab-specific impact figures, such as writes lost.
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        None
+    }
+
+    /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
+    /// crashed lock holder.
+    ///
+    /// Called when a request is overdue or its node has crashed. The framework itself detects paused and
+    /// partitioned nodes.
+    fn stall_reason(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Option<StallReason> {
+        let _ = (world, settings);
+        None
+    }
+
+    /// Returns the coding task, if the variant's servers run a user's program.
+    fn coding_task(&self) -> Option<&'static CodingTask> {
+        None
+    }
+
+    /// Returns a node's share of a conserved quantity, such as money, so that it can be summed over a cut.
+    /// Returns `None` if the node or lab has no such quantity.
+    fn conserved_quantity(&self, node: TypedNode<'_, Self::Machine>) -> Option<ConservedQuantity> {
+        let _ = node;
+        None
+    }
+}
+
+/// The conditions under which a model's variants claim their properties, beyond the fault model in each
+/// variant's [`VariantInfo`].
+pub trait LabAssumptions: LabModel {
     /// Returns the time that a healed world may need to satisfy its liveness properties, in microseconds.
+    /// Values below [`MIN_SETTLE_TIME_US`] are raised to it.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let _ = settings;
         MIN_SETTLE_TIME_US
@@ -108,7 +118,7 @@ pub trait LabModel: Sync {
         0
     }
 
-    /// Returns the constraints assumed of the settings.
+    /// Returns the constraints assumed of the settings. Violations are reported alongside a run's verdicts.
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
         let _ = correctness;
         &[]
@@ -119,116 +129,11 @@ pub trait LabModel: Sync {
         &[]
     }
 
-    /// Returns the lab's own faults that can hit a running node in its current state.
+    /// Returns the lab's own faults that can hit a running node in its current state. They must not depend on
+    /// whether the variant is correct. The web build, which does not inject them, returns none.
     fn lab_faults(&self, node: TypedNode<'_, Self::Machine>, settings: &Settings) -> Vec<LabFault> {
         let _ = (node, settings);
         Vec::new()
-    }
-
-    /// Returns the key of the setting, if any, whose current value overrides the setting `key`.
-    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
-        let _ = (key, settings);
-        None
-    }
-
-    /// Returns a part of [`LabModel::STATE`] that includes the field `key`, if the node has it.
-    ///
-    /// Predicates call this after each of the node's steps. Override it if some fields are costly to build.
-    fn partial_state(&self, node: TypedNode<'_, Self::Machine>, key: &str) -> Map<String, Value> {
-        let _ = key;
-        (Self::STATE)(node)
-    }
-
-    /// Creates the meter for lab-specific impact figures, such as writes lost.
-    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
-        None
-    }
-
-    /// Returns a protocol-specific reason why requests are stalled, such as a leader without a majority or a
-    /// crashed lock holder.
-    fn stall_reason(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Option<StallReason> {
-        let _ = (world, settings);
-        None
-    }
-
-    /// Returns the coding task, if the variant's servers run a user's program.
-    fn coding_task(&self) -> Option<&'static CodingTask> {
-        None
-    }
-
-    /// Returns a node's share of a conserved quantity, such as money, so that it can be summed over a cut.
-    fn conserved_quantity(&self, node: TypedNode<'_, Self::Machine>) -> Option<ConservedQuantity> {
-        let _ = node;
-        None
-    }
-
-    /// Returns the on-call console, built from the data that one node has received, if the lab has one.
-    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<OnCallConsole> {
-        let _ = (world, lang);
-        None
-    }
-
-    /// Returns a node's constant name, such as "Bank A".
-    fn node_name(
-        &self,
-        world: TypedWorld<'_, Self::Machine>,
-        node: TypedNode<'_, Self::Machine>,
-        lang: Lang,
-    ) -> String {
-        let _ = (world, node, lang);
-        String::new()
-    }
-
-    /// Returns a summary of a node's state.
-    fn appearance(
-        &self,
-        world: TypedWorld<'_, Self::Machine>,
-        node: TypedNode<'_, Self::Machine>,
-        lang: Lang,
-    ) -> NodeAppearance;
-
-    /// Draws every node and the lab's data with the [toolkit](crate::lab::diagram). The default is a circle of
-    /// discs.
-    fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {
-        let _ = (world, history);
-        diagram.peers();
-    }
-
-    /// Returns the presentation of a message that travels between the nodes `(from, to)`. The default is its
-    /// short description.
-    fn message_style(
-        &self,
-        world: TypedWorld<'_, Self::Machine>,
-        ends: (NodeId, NodeId),
-        message: &<Self::Machine as Protocol>::Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let _ = (world, ends, lang);
-        MessageStyle::labeled((Self::FORMATTERS.message)(message, false))
-    }
-
-    /// Returns the two to four direct controls.
-    fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
-        let _ = (world, settings);
-        Vec::new()
-    }
-
-    /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
-    fn timeline_epoch(&self, world: TypedWorld<'_, Self::Machine>) -> u64 {
-        let _ = world;
-        0
-    }
-
-    /// Returns whether `step` may have changed [`LabModel::timeline_epoch`]. Override it if that is expensive.
-    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
-        let _ = step;
-        true
-    }
-
-    /// Returns the label of an epoch, such as `T3`.
-    fn epoch_label(&self, epoch: u64) -> String {
-        let _ = epoch;
-        String::new()
     }
 }
 
@@ -242,7 +147,7 @@ pub struct VariantRow<M> {
     pub model: M,
 }
 
-impl<M: LabModel> Variant for VariantRow<M> {
+impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     fn info(&self) -> &'static VariantInfo {
         self.info
     }
@@ -374,6 +279,6 @@ impl<M: LabModel> Variant for VariantRow<M> {
     }
 
     fn epoch_label(&self, epoch: u64) -> String {
-        self.model.epoch_label(epoch)
+        (M::EPOCH_LABEL)(epoch)
     }
 }

@@ -8,8 +8,8 @@ use std::marker::PhantomData;
 use std::ops::{Range, RangeInclusive};
 
 use faultscope_core::collections::VecMap;
-use faultscope_core::{DisabledRules, NodeId, Protocol};
-use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError};
+use faultscope_core::{DisabledRules, Environment, NodeId, Protocol};
+use faultscope_sim::{ClientWorkload, ParseCommandError};
 
 use crate::lab::code_setting;
 use crate::lab::i18n::{Lang, LocalizedText};
@@ -513,10 +513,10 @@ impl Settings {
         start_us: Range<u64>,
         think_us: SettingKey<(u64, u64)>,
         count: u64,
-        make: MakeCommand<P>,
+        make: impl Fn(&P::Params, NodeId, u64, &mut dyn Environment) -> P::Command + Send + Sync + 'static,
     ) -> ClientWorkload<P> {
         let (low_us, high_us) = self.range(think_us);
-        ClientWorkload { start_us, think_us: low_us..high_us, count, make }
+        ClientWorkload { start_us, think_us: low_us..high_us, count, make: Box::new(make) }
     }
 
     /// Returns the longest duration setting, in microseconds. It bounds every timeout, lease and session in

@@ -40,6 +40,8 @@ use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::{lesson_link, link};
 use crate::strings;
 
+/// The least virtual time that opening a run simulates, in microseconds.
+const INITIAL_DURATION_US: u64 = 2_000_000;
 /// The furthest step to which a link's cursor may point.
 pub const MAX_LINK_CURSOR: u64 = 2_000_000;
 /// The maximum number of steps simulated automatically on opening or after an action. A link's cursor may
@@ -287,7 +289,7 @@ impl Session {
     /// Returns the virtual time up to which opening simulates, in microseconds.
     fn initial_span_end_us(&self, state: &BranchState) -> u64 {
         let last_action_us = state.run.actions().last().map_or(0, |scheduled| scheduled.time.at_us);
-        self.variant.initial_duration_us().max(last_action_us.saturating_add(1_000_000))
+        INITIAL_DURATION_US.max(last_action_us.saturating_add(1_000_000))
     }
 
     /// Returns the fingerprint at the last step simulated when this run is opened at this cursor.

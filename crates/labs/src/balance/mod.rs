@@ -4,20 +4,25 @@
 //! or rules. Times and rates are far below product defaults so that a run is easy to follow. The experiments,
 //! and the lessons that quote a measurement, use the products' values where they matter.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::balance::Balance;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::BalanceModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Balance>;
 type Node<'a> = TypedNode<'a, Balance>;
@@ -25,7 +30,7 @@ type Step<'a> = TypedStep<'a, Balance>;
 
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[
         &experiments::MAX_LOAD,
         &experiments::SOJOURN,
@@ -42,3 +47,75 @@ pub static LAB: Lab = Lab {
     opening: "balance:round-robin;r1;s1;workers=2;service_us=60000;think_us=5000-15000",
     ..strings::LAB
 };
+
+const CLAIMS: &[&str] =
+    &["down-gets-none", "answered-once", "littles-law", "dead-left-out", "up-stays-up", "healthy-answers"];
+
+const DEAD_SERVER_RUN: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
+/// Counterexample: one slow request times out on all three servers and ejects them all.
+const SLOW_REQUEST_RUN: &str = "balance:passive-checks-alone;r1;s1;@5000000do.c1.get.slow";
+/// Counterexample: one server is down for two seconds, and requests still fail ten seconds later.
+const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1.rate.42;@3000000crash.n2;@5000000restart.n2;\
+    @15176500do.c1.get.usual";
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &ROUND_ROBIN,
+    &VariantRow {
+        info: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::Random.id())],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::FIRST_WEIGHT.key, "5")],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::LeastConnections.id())],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::ALGORITHM.key, setting::Algorithm::TwoChoices.id())],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::CHECKS.key, setting::Checks::Registry.id())],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
+        preset: &[(setting::CHECKS.key, setting::Checks::None.id())],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::PASSIVE_CHECKS_ALONE.naive(
+            SLOW_REQUEST_RUN,
+            ASSUMPTIONS,
+            &["healthy-answers", "dead-left-out"],
+        ),
+        preset: &[
+            (setting::CHECKS.key, setting::Checks::Passive.id()),
+            (setting::MAX_FAILS.key, "1"),
+            (setting::RETRIES.key, "2"),
+            (DISABLED_RULES_KEY, "ejection-limit"),
+        ],
+        model: BalanceModel,
+    },
+    &VariantRow {
+        info: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
+        preset: &[
+            (setting::WORKERS.key, "1"),
+            (setting::SERVICE_US.key, "50000"),
+            (setting::RETRIES.key, "2"),
+            (DISABLED_RULES_KEY, "retry-budget"),
+        ],
+        model: BalanceModel,
+    },
+];
+
+static ROUND_ROBIN: VariantRow<BalanceModel> =
+    VariantRow { info: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: BalanceModel };

@@ -10,7 +10,7 @@ use faultscope_sim::{
 };
 
 use super::strings::setting;
-use super::{Node, Step, World, state};
+use super::{Node, Step, World, query};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -108,13 +108,6 @@ enum DisturbingFaults {
 impl QuietPeriod {
     /// Records fault actions. Actions that only choose among normal behaviours do not count.
     fn observe(&mut self, world: World<'_>, step: Step<'_>) {
-        use Action::{Command, Deliver, FinishWrite, Fire, Load, Manual, Pick};
-        let is_benign = |action: &Action| {
-            matches!(
-                action,
-                Deliver(_) | Command { .. } | FinishWrite(_) | Fire { .. } | Load(_) | Manual | Pick { .. }
-            )
-        };
         let is_crash = matches!(step.action, Some(Action::Crash { .. } | Action::Restart(_)));
         let is_in_scope = || match (self.scope, step.node.and_then(|id| world.node(id))) {
             (DisturbingFaults::Balancers, Some(node)) => node.role() == BALANCER,
@@ -127,7 +120,7 @@ impl QuietPeriod {
         // A command that makes a server hang or fail counts as a fault, just like a crash.
         let is_fault =
             matches!(step.command(), Some(balance::Command::Hang | balance::Command::Answer { .. }))
-                || step.action.as_ref().is_some_and(|action| !is_benign(action));
+                || step.action.as_ref().is_some_and(|action| !action.is_benign());
         if is_fault && is_in_scope() {
             self.last_fault_us = Some(step.at_us);
         }
@@ -344,9 +337,9 @@ fn has_bad_server(world: World<'_>) -> bool {
 
 /// Detects when the balancer has no available server although all are up.
 fn all_servers_excluded((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
-    let Some((id, balancer)) = state::active_balancer(world) else { return Observation::NotApplicable };
+    let Some((id, balancer)) = query::active_balancer(world) else { return Observation::NotApplicable };
     let is_up = |id: NodeId| world.node(id).is_some_and(|node| node.status == NodeStatus::Up);
-    if state::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
+    if query::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
         return Observation::NotApplicable;
     }
     Observation::Witnessed(vec![("balancer", id.to_string())])
@@ -362,7 +355,7 @@ fn burst((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     match servers.next() {
         Some(server)
-            if balancer.consecutive_picks >= BURST_LENGTH && state::available_count(balancer) > 1 =>
+            if balancer.consecutive_picks >= BURST_LENGTH && query::available_count(balancer) > 1 =>
         {
             Observation::Witnessed(vec![
                 ("server", server.to_string()),

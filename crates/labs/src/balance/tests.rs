@@ -9,7 +9,7 @@ use faultscope_protocol::balance::{Balance, Message, Note, Rule};
 use faultscope_sim::{History, MonitorStatus, Status, StepKind};
 
 use super::LAB;
-use super::diagram_history::BalanceHistory;
+use super::view::history::BalanceHistory;
 use crate::testing::{
     assert_shows, observe, oracle_seeds, violated_invariants, visit_forwards_and_backwards,
 };

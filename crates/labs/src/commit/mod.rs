@@ -2,26 +2,28 @@
 //! coordinator.
 //!
 //! Every variant, from two-phase commit to Paxos Commit, runs [`faultscope_protocol::commit`]; each naive
-//! variant disables one rule. `node_view` derives the node state shown in diagrams and traces, and
-//! `transaction_tracker` tracks votes and decisions for the monitors.
+//! variant disables one rule.
 
-pub mod costs;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
-mod node_view;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod transaction_tracker;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
-use faultscope_protocol::commit::Commit;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::commit::{Commit, Variant as Protocol};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
+use self::experiments::costs;
+use self::model::CommitModel;
+use self::strings::variant;
 
 type World<'a> = TypedWorld<'a, Commit>;
 type Node<'a> = TypedNode<'a, Commit>;
@@ -29,7 +31,7 @@ type Step<'a> = TypedStep<'a, Commit>;
 
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     // Keep the command-line tool out of the WebAssembly build.
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[costs::TOOL] },
     experiments: &[&experiments::COMMIT_COSTS],
@@ -39,3 +41,59 @@ pub static LAB: Lab = Lab {
     opening: "commit:2pc;r1;s5;participants=3;clients=1;transfers=1;accounts=1",
     ..strings::LAB
 };
+
+const CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved"];
+
+/// The claims of 3PC, whose backup coordinator also prevents blocking.
+const NONBLOCKING_CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved", "nonblocking"];
+
+/// n1 crashes after deciding but before the participants acknowledge.
+const FORGETFUL_COUNTEREXAMPLE: &str =
+    "commit:forgetful-coordinator;r1;s82;@440000loss.71440;@1200000crash.n1;@1200001restart.n1";
+
+/// All variants, the default first.
+static VARIANTS: &[&dyn Variant] = &[
+    &VariantRow {
+        info: &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: CommitModel { protocol: Protocol::TwoPhase },
+    },
+    &VariantRow {
+        info: &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: CommitModel { protocol: Protocol::Cooperative },
+    },
+    &VariantRow {
+        info: &variant::THREE_PHASE.correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS),
+        preset: &[],
+        model: CommitModel { protocol: Protocol::ThreePhase },
+    },
+    &VariantRow {
+        info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: CommitModel { protocol: Protocol::PaxosCommit },
+    },
+    &VariantRow {
+        info: &variant::IMPATIENT.naive(
+            "commit:impatient;r1;s14;@460000latency.n1-n4.455670",
+            ASSUMPTIONS,
+            &["ac1", "money-conserved"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "uncertain-asks")],
+        model: CommitModel { protocol: Protocol::TwoPhase },
+    },
+    &VariantRow {
+        info: &variant::FORGETFUL_COORDINATOR.naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"]),
+        preset: &[(DISABLED_RULES_KEY, "force-commit")],
+        model: CommitModel { protocol: Protocol::TwoPhase },
+    },
+    &VariantRow {
+        info: &variant::SILENCE_IS_CONSENT.naive(
+            "commit:silence-is-consent;r1;s7;@400000crash.n2",
+            ASSUMPTIONS,
+            &["ac3", "money-conserved"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "commit-on-all-yes")],
+        model: CommitModel { protocol: Protocol::TwoPhase },
+    },
+];

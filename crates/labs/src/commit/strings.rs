@@ -7,7 +7,7 @@ use faultscope_protocol::commit::{
     TransferRejectReason, Vote,
 };
 
-use super::node_view::TransactionStatus;
+use super::query::TransactionStatus;
 
 include!(concat!(env!("OUT_DIR"), "/commit/commit.rs"));
 

@@ -14,7 +14,7 @@ use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use super::LAB;
-use super::node_view::{epoch_to_transaction, transaction_to_epoch};
+use super::query::{self, epoch_to_transaction, transaction_to_epoch};
 use super::strings::setting;
 use crate::testing::{observe, oracle_seeds, random_trial};
 
@@ -108,7 +108,7 @@ fn blocked_locks_are_counted() {
         let mut session = crate::open(&spec).expect("the run spec should parse");
         session.play_ahead(until_us, u64::MAX);
         session.seek_step(session.len());
-        super::node_view::blocked_totals(session.world().into())
+        query::blocked_totals(session.world().into())
     };
     assert_eq!(held("2pc", 1_000_000), (4, 4));
     assert_eq!(held("2pc-cooperative", 1_000_000), (4, 4));

@@ -4,22 +4,26 @@
 //! rule. The variants in `monitor` use pull-based monitoring instead. Times are at most a fifth of product
 //! defaults so that a run is easy to follow; the experiments use the products' values.
 
-mod controls;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
+mod model;
 mod monitor;
-mod node_appearance;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::detector::Member;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::DetectorModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Member>;
 type Node<'a> = TypedNode<'a, Member>;
@@ -27,7 +31,7 @@ type Step<'a> = TypedStep<'a, Member>;
 
 /// The failure detection lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[
         &experiments::TIMEOUT,
         &experiments::PHI_SILENCE,
@@ -41,4 +45,67 @@ pub static LAB: Lab = Lab {
     preview_spec: "detector:heartbeat;r1;s1;latency_us=40000-50000;@1000000crash.n3;@3000000restart.n3",
     opening: "detector:heartbeat;r1;s1;latency_us=40000-50000",
     ..strings::LAB
+};
+
+const COMPLETENESS: &str = "completeness";
+const ACCURACY: &str = "accuracy";
+const RESTART_NOTICED: &str = "restart-noticed";
+const FLAPPING_SEEN: &str = "flapping-seen";
+const CLAIMS: &[&str] = &[COMPLETENESS, ACCURACY, RESTART_NOTICED];
+
+/// Counterexample: a process hangs while its kernel accepts connections.
+const HUNG_PROCESS_RUN: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
+const DEAD_MEMBER_RUN: &str = "detector:send-only;r1;s1;@1182000crash.n3";
+const EAGER_TIMEOUT_RUN: &str = "detector:eager;r1;s1";
+/// Counterexample: n3 flaps, and is up for only one check in three.
+const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000000crash.n3;@1450000restart.n3;\
+    @1600000crash.n3;@2050000restart.n3;@2200000crash.n3;@2650000restart.n3;@2800000crash.n3;@3250000restart.n3";
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &HEARTBEAT,
+    &VariantRow {
+        info: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id())],
+        model: DetectorModel,
+    },
+    &PHI,
+    &SWIM,
+    &VariantRow {
+        info: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
+        preset: &[(setting::TIMEOUT_US.key, "202000"), (DISABLED_RULES_KEY, "learn-timeout")],
+        model: DetectorModel,
+    },
+    &VariantRow {
+        info: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "process-answers")],
+        model: DetectorModel,
+    },
+    &VariantRow {
+        info: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "count-all")],
+        model: DetectorModel,
+    },
+    &VariantRow {
+        info: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
+        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "await-ack")],
+        model: DetectorModel,
+    },
+    &monitor::SCRAPE,
+    &monitor::BY_TRACE,
+    &monitor::BY_SUSPICION,
+    &monitor::BY_COUNT,
+];
+
+static HEARTBEAT: VariantRow<DetectorModel> =
+    VariantRow { info: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: DetectorModel };
+static PHI: VariantRow<DetectorModel> = VariantRow {
+    info: &variant::PHI.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[(setting::METHOD.key, setting::Method::Phi.id())],
+    model: DetectorModel,
+};
+static SWIM: VariantRow<DetectorModel> = VariantRow {
+    info: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[(setting::METHOD.key, setting::Method::Swim.id()), (setting::MEMBERS.key, "5")],
+    model: DetectorModel,
 };

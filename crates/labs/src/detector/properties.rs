@@ -6,9 +6,9 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
-use faultscope_sim::{Action, Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
 
-use super::state::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
+use super::query::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
 use super::strings::setting;
 use super::{Node, Step, World};
 
@@ -84,14 +84,7 @@ pub(super) struct LastFault(pub(super) u64);
 
 impl LastFault {
     pub(super) fn observe(&mut self, step: &faultscope_sim::Step) {
-        use Action::{Command, Deliver, FinishWrite, Fire, Load, Manual, Pick};
-        let is_benign = |action: &Action| {
-            matches!(
-                action,
-                Deliver(_) | Command { .. } | FinishWrite(_) | Fire { .. } | Load(_) | Manual | Pick { .. }
-            )
-        };
-        if step.action.as_ref().is_some_and(|action| !is_benign(action)) {
+        if step.action.as_ref().is_some_and(|action| !action.is_benign()) {
             self.0 = step.at_us;
         }
     }

@@ -3,21 +3,25 @@
 //! All variants run [`faultscope_protocol::election`]. Three of them elect through the servers of
 //! [`faultscope_protocol::coordination`].
 
-mod controls;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
-use faultscope_protocol::election::Election;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::election::{Election, Variant as Algorithm};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
+use self::model::ElectionModel;
+use self::strings::variant;
 
 type World<'a> = TypedWorld<'a, Election>;
 type Node<'a> = TypedNode<'a, Election>;
@@ -25,7 +29,7 @@ type Step<'a> = TypedStep<'a, Election>;
 
 /// The election lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[
         &experiments::BULLY_MESSAGES,
         &experiments::RING_ELECTION_MESSAGES,
@@ -38,3 +42,74 @@ pub static LAB: Lab = Lab {
     opening: "election:bully;r1;s1;start=elect",
     ..strings::LAB
 };
+
+const GUARANTEES: &[&str] = &["one-leader-an-epoch", "same-leader", "leader-elected"];
+const SAFETY: &[&str] = &["one-leader-an-epoch", "same-leader"];
+
+/// A fault-free run in which two of five nodes tie for the highest number.
+const TIE_RUN: &str = "election:random-max;r1;s1";
+
+/// A fault-free run in which pairwise comparison elects several leaders.
+const PAIRWISE_RUN: &str = "election:random-pairwise;r1;s2";
+
+/// A run that is partitioned from the start, so that each side elects a leader.
+const PARTITION_RUN: &str = "election:unique-max;r1;s1;@1000cut.n1_n2";
+
+/// A fault-free run in which several candidates read "master" and become leader.
+const SINGLE_ZNODE_RUN: &str = "election:znode-same-word;r1;s1";
+
+/// A run in which the leader's crash wakes every other candidate.
+const HERD_RUN: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
+
+static BULLY: VariantRow<ElectionModel> = VariantRow {
+    info: &variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: ElectionModel { algorithm: Algorithm::Bully },
+};
+
+static RING: VariantRow<ElectionModel> = VariantRow {
+    info: &variant::RING.correct(RING_ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: ElectionModel { algorithm: Algorithm::Ring },
+};
+
+static ZNODE: VariantRow<ElectionModel> = VariantRow {
+    info: &variant::ZNODE
+        .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
+    preset: &[],
+    model: ElectionModel { algorithm: Algorithm::Znode },
+};
+
+static RANDOM_MAX: VariantRow<ElectionModel> = VariantRow {
+    info: &variant::RANDOM_MAX.naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+    preset: &[(DISABLED_RULES_KEY, "ties-by-id")],
+    model: ElectionModel { algorithm: Algorithm::RandomMax },
+};
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &BULLY,
+    &RING,
+    &ZNODE,
+    &RANDOM_MAX,
+    &VariantRow {
+        info: &variant::RANDOM_PAIRWISE.naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+        preset: &[(DISABLED_RULES_KEY, "greatest-leads")],
+        model: ElectionModel { algorithm: Algorithm::RandomMax },
+    },
+    &VariantRow {
+        info: &variant::UNIQUE_MAX.naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+        preset: &[],
+        model: ElectionModel { algorithm: Algorithm::RandomMax },
+    },
+    &VariantRow {
+        info: &variant::ZNODE_SAME_WORD.naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
+        preset: &[],
+        model: ElectionModel { algorithm: Algorithm::ZnodeSameWord },
+    },
+    &VariantRow {
+        info: &variant::ZNODE_HERD.naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"]),
+        preset: &[(DISABLED_RULES_KEY, "znode-watch")],
+        model: ElectionModel { algorithm: Algorithm::Znode },
+    },
+];

@@ -6,7 +6,7 @@ use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::Note;
 use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
 
-use super::state::{leader_view, leaders, participants};
+use super::query::{leader_view, leaders, participants};
 use super::{Step, World};
 
 /// Returns the lab's properties, including the herd check if `uses_service` is set. If the nodes start idle,

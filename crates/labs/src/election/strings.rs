@@ -2,7 +2,8 @@
 
 use faultscope_protocol::election::{Command, Message, Note, Reply};
 
-use crate::lock::coordination::{self, last_part};
+use crate::coordination::strings as coordination;
+use crate::coordination::strings::last_part;
 
 include!(concat!(env!("OUT_DIR"), "/election/election.rs"));
 

@@ -6,10 +6,9 @@ use faultscope_framework::run::session::Session;
 use faultscope_protocol::{coordination, election};
 use faultscope_sim::{Payload, Property, World};
 
-use super::LAB;
-use super::state::{leader_view, tie_ppm};
-use super::variants::{HERD_RUN, PAIRWISE_RUN, PARTITION_RUN, SINGLE_ZNODE_RUN, TIE_RUN};
-use crate::lock::coordination::committed_by_disks;
+use super::query::{self, leader_view, tie_ppm};
+use super::{HERD_RUN, LAB, PAIRWISE_RUN, PARTITION_RUN, SINGLE_ZNODE_RUN, TIE_RUN};
+use crate::coordination::committed_by_disks;
 use crate::testing::violated_invariants;
 
 fn play(spec: &str, until_us: u64) -> Session {
@@ -55,7 +54,7 @@ fn partition_breaks_bully_and_crash_stalls_ring() {
     let partitioned = "election:bully;r1;s1;@1000cut.n1_n2";
     assert!(violations(partitioned).contains(&"one-leader-an-epoch"), "{:?}", violations(partitioned));
     let crash = play("election:ring;r1;s1;@1000crash.n4", 9_000_000);
-    assert!(super::state::leaders(crash.world().into()).next().is_none());
+    assert!(query::leaders(crash.world().into()).next().is_none());
 }
 
 #[test]

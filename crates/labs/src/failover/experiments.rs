@@ -11,17 +11,16 @@ use faultscope_framework::lab::schema::{SettingKey, Settings, engine};
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
+use strings::{experiment, setting};
 
-use super::state::site_of;
+use super::model::FailoverModel;
+use super::query::site_of;
 use super::strings::setting as lab_setting;
-use super::variants::{ASYNC, FailoverModel, WITH_WITNESS};
-use super::{Step, World};
+use super::{ASYNC, Step, WITH_WITNESS, World};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
 

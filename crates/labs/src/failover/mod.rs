@@ -3,21 +3,25 @@
 //! All variants run [`faultscope_protocol::failover`]. They differ in whether failover is automatic and in
 //! which rule is disabled.
 
-mod controls;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::failover::Failover;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::FailoverModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Failover>;
 type Node<'a> = TypedNode<'a, Failover>;
@@ -25,10 +29,51 @@ type Step<'a> = TypedStep<'a, Failover>;
 
 /// The disaster recovery lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::RTO, &experiments::RPO, &experiments::SYNC_LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "failover:witness;r1;s1;think_us=80000-160000;@600000crash.z1;@2600000restart.z1",
     opening: "failover:witness;r1;s1;clients=2;think_us=80000-160000",
     ..strings::LAB
 };
+
+/// Counterexample: write a1 has not been replicated when site 1 and its link fail.
+const LOST_WRITE_RUN: &str = "failover:active-passive-async;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
+    disk_us=1000-1000;@300000cut.n1.n2;@301000do.c1.write;@400000crash.z1;@401000heal";
+
+/// Counterexample: only the link between the sites fails, and each site presumes that the other is down.
+const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
+    disk_us=1000-1000;@300000cut.n1.n2";
+
+/// Automatic failover arbitrated by the witness.
+static WITH_WITNESS: VariantRow<FailoverModel> =
+    VariantRow { info: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: FailoverModel };
+
+/// Asynchronous replication: the active site acknowledges before the standby has the write.
+static ASYNC: VariantRow<FailoverModel> = VariantRow {
+    info: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
+    preset: &[(DISABLED_RULES_KEY, "both-sites")],
+    model: FailoverModel,
+};
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &WITH_WITNESS,
+    &VariantRow {
+        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::DECIDER.key, setting::Decider::Person.id())],
+        model: FailoverModel,
+    },
+    &ASYNC,
+    &VariantRow {
+        info: &variant::TWO_SITES.naive(
+            SPLIT_BRAIN_RUN,
+            ASSUMPTIONS,
+            &["one-active", "acknowledged-survive"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "ask-witness")],
+        model: FailoverModel,
+    },
+];
+
+const CLAIMS: &[&str] = &["acknowledged-survive", "one-active", "in-sync"];

@@ -7,7 +7,7 @@ use faultscope_protocol::failover::{Note, Reply, Site, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::state::{self, site_of};
+use super::query::{self, site_of};
 use super::{Step, World};
 
 /// Returns all properties of the lab.
@@ -99,10 +99,10 @@ fn in_sync((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
-    let view = state::latest_view(world);
+    let view = query::latest_view(world);
     let is_synced =
         |site: &Site| Some(site.view) == view && !site.view.is_alone && site.synced == site.view.epoch;
-    let synced = state::sites(world).filter(|(_, site)| is_synced(site)).count();
+    let synced = query::sites(world).filter(|(_, site)| is_synced(site)).count();
     if synced == 2 { Observation::Held } else { Observation::Pending }
 }
 
@@ -161,7 +161,7 @@ fn both_accept_writes((): &mut (), world: World<'_>, step: Step<'_>) -> Observat
         return Observation::NotApplicable;
     }
     let accepts_writes = |site: &Site| site.leading.as_ref().is_some_and(|leading| leading.is_started);
-    match state::sites(world).filter(|(_, site)| accepts_writes(site)).count() {
+    match query::sites(world).filter(|(_, site)| accepts_writes(site)).count() {
         2 => Observation::witnessed(&[]),
         _ => Observation::NotApplicable,
     }

@@ -8,9 +8,8 @@ use faultscope_protocol::failover::{Message, Reply, Rule, Stable, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 
-use super::LAB;
-use super::state::{outage_phases, site_of};
-use super::variants::{LOST_WRITE_RUN, SPLIT_BRAIN_RUN};
+use super::query::{outage_phases, site_of};
+use super::{LAB, LOST_WRITE_RUN, SPLIT_BRAIN_RUN};
 use crate::testing::{assert_only_flawed_variants_fail, observe, oracle_trials};
 
 #[test]

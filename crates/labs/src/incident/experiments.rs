@@ -8,16 +8,14 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
 use faultscope_protocol::incident::{Note, Params, Reply, Service};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
+use strings::{experiment, setting};
 
-use super::Step;
 use super::strings::setting as lab_setting;
-use super::variants::COMPLETE;
+use super::{COMPLETE, Step};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/incident/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 const SECOND_US: u64 = 1_000_000;
 

@@ -4,22 +4,25 @@
 //! All variants run [`faultscope_protocol::incident`]. One naive variant has no redundancy and the other
 //! blames the wrong host. Times are far shorter than in production so that a whole incident can be watched.
 
-mod console;
-mod controls;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::incident::IncidentNode;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::IncidentModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, IncidentNode>;
 type Node<'a> = TypedNode<'a, IncidentNode>;
@@ -27,10 +30,36 @@ type Step<'a> = TypedStep<'a, IncidentNode>;
 
 /// The incident response lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::AVAILABILITY, &experiments::STAGES],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "incident:whole;r1;s1;@1000000crash.n3;@5000000restart.n3",
     opening: "incident:whole;r1;s1",
     ..strings::LAB
 };
+
+const CLAIMS: &[&str] = &["no-last-one", "masked", "right-one", "back-to-n"];
+
+/// Counterexample: the only shop replica crashes.
+const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
+/// Counterexample: a stock replica hangs, and the shop reports the errors.
+const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
+
+/// The variant with redundancy and all rules enabled.
+static COMPLETE: VariantRow<IncidentModel> =
+    VariantRow { info: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: IncidentModel };
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &COMPLETE,
+    &VariantRow {
+        info: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
+        preset: &[(setting::REDUNDANCY.key, "1"), (setting::STOCKS.key, "1")],
+        model: IncidentModel,
+    },
+    &VariantRow {
+        info: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
+        preset: &[(DISABLED_RULES_KEY, "follow-traces")],
+        model: IncidentModel,
+    },
+];

@@ -4,9 +4,9 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
-use faultscope_sim::{Action, ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::state::{host, responsive_replicas, running_hosts};
+use super::query::{host, responsive_replicas, running_hosts};
 use super::strings::setting;
 use super::{Node, Step, World};
 
@@ -97,26 +97,13 @@ impl FaultModelTracker {
 
     /// Returns whether `step` injects a fault, applies an operator command or delivers a delayed message.
     fn is_disturbance(&self, world: World<'_>, step: Step<'_>) -> bool {
-        use Action::{Deliver, FinishWrite, Fire, Load, Manual, Pick};
-        let is_benign = |action: &Action| {
-            matches!(
-                action,
-                Deliver(_)
-                    | Action::Command { .. }
-                    | FinishWrite(_)
-                    | Fire { .. }
-                    | Load(_)
-                    | Manual
-                    | Pick { .. }
-            )
-        };
         let command = step.command();
         let is_late = step.kind == StepKind::Deliver
             && world.last_intervention_us() == step.at_us
             && self.last_fault_us != Some(step.at_us);
         is_late
             || command.is_some_and(|command| !matches!(command, Command::Buy | Command::Watch))
-            || step.action.as_ref().is_some_and(|action| !is_benign(action))
+            || step.action.as_ref().is_some_and(|action| !action.is_benign())
     }
 
     fn has_settled(&self, now_us: u64) -> bool {

@@ -14,9 +14,8 @@ use faultscope_protocol::incident::{
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
 
-use super::LAB;
-use super::state::monitor;
-use super::variants::{NO_REDUNDANCY_RUN, WRONG_BLAME_RUN};
+use super::query::monitor;
+use super::{LAB, NO_REDUNDANCY_RUN, WRONG_BLAME_RUN};
 use crate::testing::{assert_only_flawed_variants_fail, oracle_seeds, violated_properties};
 
 #[test]

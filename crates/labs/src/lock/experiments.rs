@@ -9,15 +9,13 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Lock, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
+use strings::experiment;
 
-use super::variants::{TTL, ZNODE};
-use super::{Node, Step, World};
+use super::{Node, Step, TTL, World, ZNODE};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/lock/experiments.rs"));
 }
-
-use strings::experiment;
 
 /// ZooKeeper defaults with a 2 s tick: sessions last at least two ticks and expire on a tick. Clients ping
 /// three times per session timeout.

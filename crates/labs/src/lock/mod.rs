@@ -1,26 +1,26 @@
 //! The distributed lock lab: clients increment a shared counter under various locks, correct and flawed.
 //!
-//! Every variant runs [`faultscope_protocol::lock`]. `grant_tracker` tracks the service's grants for the
-//! monitors, and `state` derives the node state shown in diagrams and traces.
+//! Every variant runs [`faultscope_protocol::lock`].
 
-mod controls;
-pub(crate) mod coordination;
-pub(crate) mod coordination_diagram;
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod grant_tracker;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
-use faultscope_protocol::lock::Lock;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::lock::{Lock, Variant as LockKind};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::{ASSUMPTIONS, FENCED_ASSUMPTIONS, REDLOCK_ASSUMPTIONS, SERVICE_ASSUMPTIONS};
+use self::model::LockModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Lock>;
 type Node<'a> = TypedNode<'a, Lock>;
@@ -28,7 +28,7 @@ type Step<'a> = TypedStep<'a, Lock>;
 
 /// The distributed lock lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::SESSION, &experiments::CLOCK],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
@@ -36,3 +36,94 @@ pub static LAB: Lab = Lab {
     opening: "lock:ttl-fenced;r1;s1;clients=2;work_us=150000",
     ..strings::LAB
 };
+
+/// c1 crashes while holding the lock and restarts unaware of it.
+const ORPHANED_KEY_RUN: &str = "lock:setnx;r1;s1;@18000crash.c1;@50000restart.c1";
+
+/// c1 crashes while holding a persistent znode and restarts unaware of it.
+const ORPHANED_ZNODE_RUN: &str = "lock:znode-persistent;r1;s1;increments=0;work_us=500000;\
+    @800000do.c1.increment;@1000000crash.c1;@1050000restart.c1;@1100000do.c2.increment";
+
+/// c1 pauses between its read and its write while c2 increments.
+const REDLOCK_PAUSE_RUN: &str = "lock:redlock;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
+    work_us=100000;ttl_us=1000000;@10000do.c1.increment;@60000pause.c1;@1100000do.c2.increment;@1500000resume.c1";
+
+/// The same pause as [`REDLOCK_PAUSE_RUN`], with a single store.
+const TTL_PAUSE_RUN: &str = "lock:ttl;r1;s1;increments=0;clients=2;latency_us=2000-2000;\
+    work_us=100000;ttl_us=1000000;@10000do.c1.increment;@60000pause.c1;@1100000do.c2.increment;@1500000resume.c1";
+
+/// All responses are lost, so clients release expired locks and thereby delete those of others.
+const UNSAFE_DELETE_RUN: &str = "lock:ttl-plain-del;r1;s41;@400000oneway.n1_n2.c1_c2_c3";
+
+const EXCLUSIVE: &str = "service-exclusive";
+const COUNTER: &str = "no-lost-increment";
+const STALE: &str = "no-stale-write";
+const TOKENS: &str = "tokens-rise";
+const GRANTED: &str = "lock-granted";
+
+static ZNODE: VariantRow<LockModel> = VariantRow {
+    info: &variant::ZNODE.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
+    preset: &[],
+    model: LockModel { protocol: LockKind::Znode },
+};
+
+static TTL: VariantRow<LockModel> = VariantRow {
+    info: &variant::TTL.naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE]),
+    preset: &[(DISABLED_RULES_KEY, "fence")],
+    model: LockModel { protocol: LockKind::Store },
+};
+
+/// All variants, the default first.
+static VARIANTS: &[&dyn Variant] = &[
+    &VariantRow {
+        info: &variant::TTL_FENCED.correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        preset: &[],
+        model: LockModel { protocol: LockKind::Store },
+    },
+    &ZNODE,
+    &VariantRow {
+        info: &variant::CHUBBY.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
+        preset: &[],
+        model: LockModel { protocol: LockKind::Chubby },
+    },
+    &TTL,
+    &VariantRow {
+        info: &variant::TTL_PLAIN_DEL.naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE]),
+        preset: &[(DISABLED_RULES_KEY, "release+fence")],
+        model: LockModel { protocol: LockKind::Store },
+    },
+    &VariantRow {
+        info: &variant::REDLOCK.naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE]),
+        preset: &[(setting::FSYNC.key, setting::Fsync::Everysec.id())],
+        model: LockModel { protocol: LockKind::Redlock },
+    },
+    &VariantRow {
+        info: &variant::ZNODE_PERSISTENT.naive(
+            ORPHANED_ZNODE_RUN,
+            SERVICE_ASSUMPTIONS,
+            &[GRANTED, EXCLUSIVE],
+        ),
+        preset: &[],
+        model: LockModel { protocol: LockKind::ZnodePersistent },
+    },
+    &VariantRow {
+        info: &variant::SETNX.naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED]),
+        preset: &[(DISABLED_RULES_KEY, "release+expiry+fence")],
+        model: LockModel { protocol: LockKind::Store },
+    },
+    &VariantRow {
+        info: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
+        preset: &[],
+        model: LockModel { protocol: LockKind::SetExFirst },
+    },
+    &VariantRow {
+        info: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
+        preset: &[],
+        model: LockModel { protocol: LockKind::LocalMutex },
+    },
+    &VariantRow {
+        info: &variant::NONE.naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER]),
+        preset: &[],
+        model: LockModel { protocol: LockKind::None },
+    },
+];

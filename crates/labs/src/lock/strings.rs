@@ -2,7 +2,7 @@
 
 use faultscope_protocol::lock::{Command, Message, Note, Phase, Reply, StoreCommand};
 
-use crate::lock::coordination;
+use crate::coordination::strings as coordination;
 
 include!(concat!(env!("OUT_DIR"), "/lock/lock.rs"));
 

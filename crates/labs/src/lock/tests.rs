@@ -11,9 +11,8 @@ use faultscope_protocol::lock;
 use faultscope_sim::{MonitorStatus, PropertyKind, World};
 use serde_json::Value;
 
-use super::LAB;
-use super::variants::{ORPHANED_KEY_RUN, ORPHANED_ZNODE_RUN};
-use crate::lock::coordination::committed_by_disks;
+use super::{LAB, ORPHANED_KEY_RUN, ORPHANED_ZNODE_RUN};
+use crate::coordination::committed_by_disks;
 
 fn run_until(spec: &str, until_us: u64) -> Session {
     let mut session = crate::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));

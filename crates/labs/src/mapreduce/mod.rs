@@ -3,21 +3,26 @@
 //! All variants run [`faultscope_protocol::mapreduce`]. They differ in where the output goes and which rule
 //! is disabled.
 
-mod cli_tool;
-mod diagram;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
-mod tasks;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, engine};
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::mapreduce::MapReduce;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::experiments::cli_tool;
+use self::model::MapReduceModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, MapReduce>;
 type Node<'a> = TypedNode<'a, MapReduce>;
@@ -25,7 +30,7 @@ type Step<'a> = TypedStep<'a, MapReduce>;
 
 /// The `MapReduce` lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     // Keep the CLI tool out of the web build.
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
     experiments: &[&experiments::LOST_BLOCK, &experiments::STRAGGLER, &experiments::FAILURES],
@@ -35,3 +40,57 @@ pub static LAB: Lab = Lab {
     opening: "mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000",
     ..strings::LAB
 };
+
+/// Counterexample: n3 crashes after its map task completes but before the output is fetched.
+const LOST_MAP_OUTPUT: &str =
+    "mapreduce:keep-dead-maps;r1;s1;jobs=1;latency_us=5000-5000;@255000crash.n3;@1500000restart.n3";
+
+/// Counterexample: n5 reduces slowly, and its backup appends the same counts to the same file.
+const TWO_WRITERS: &str =
+    "mapreduce:no-atomic-rename;r1;s1;jobs=1;latency_us=5000-5000;@290000processor.n5.100000-100000";
+
+/// Counterexample: the initial placement is already a violation.
+const ONE_RACK: &str = "mapreduce:one-rack;r1;s1";
+
+/// Counterexample: the counts are wrong without any fault.
+const LINES_NOT_WORDS: &str = "mapreduce:lines-not-words;r1;s1";
+
+const CLAIMS: &[&str] = &["sequential", "counted-once", "text-kept", "racks", "copies", "finishes"];
+
+static MAPREDUCE: VariantRow<MapReduceModel> = VariantRow {
+    info: &variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[(engine::ZONES.key, "2")],
+    model: MapReduceModel,
+};
+
+static LINEAGE: VariantRow<MapReduceModel> = VariantRow {
+    info: &variant::LINEAGE.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[(engine::ZONES.key, "2"), (setting::OUTPUT.key, setting::Output::Memory.id())],
+    model: MapReduceModel,
+};
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &MAPREDUCE,
+    &LINEAGE,
+    &VariantRow {
+        info: &variant::KEEP_DEAD_MAPS.naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"]),
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "map-again")],
+        model: MapReduceModel,
+    },
+    &VariantRow {
+        info: &variant::NO_ATOMIC_RENAME.naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"]),
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "atomic-rename")],
+        model: MapReduceModel,
+    },
+    &VariantRow {
+        info: &variant::ONE_RACK.naive(ONE_RACK, ASSUMPTIONS, &["racks"]),
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "two-racks")],
+        model: MapReduceModel,
+    },
+    &VariantRow {
+        info: &variant::LINES_NOT_WORDS.naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"]),
+        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "flat-map")],
+        model: MapReduceModel,
+    },
+];

@@ -6,7 +6,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_protocol::mapreduce::{BlockId, Note, Params, Stable, Task};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::state::{self, master, parse_counts};
+use super::query::{self, master, parse_counts};
 use super::{Step, World};
 
 /// Returns the lab's properties. `timeout_us` bounds how long a job or re-replication may take.
@@ -45,7 +45,7 @@ fn matches_sequential((): &mut (), world: World<'_>, step: Step<'_>) -> Observat
         return Observation::NotApplicable;
     };
     let (expected, actual) =
-        (sequential_counts(params), parse_counts(state::output_lines(world, &master.outcome)));
+        (sequential_counts(params), parse_counts(query::output_lines(world, &master.outcome)));
     let words = expected.keys().chain(actual.keys());
     let count = |counts: &VecMap<&str, u64>, word: &str| counts.get(word).copied().unwrap_or(0);
     match words.copied().find(|word| count(&expected, word) != count(&actual, word)) {
@@ -65,7 +65,7 @@ fn counted_once((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let words: usize =
         params.text.iter().flat_map(|lines| lines.iter()).map(|line| line.split_whitespace().count()).sum();
-    let counted: u64 = parse_counts(state::output_lines(world, &master.outcome)).values().sum();
+    let counted: u64 = parse_counts(query::output_lines(world, &master.outcome)).values().sum();
     if counted == words as u64 {
         Observation::Held
     } else {

@@ -8,8 +8,8 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Rule, Stable};
 use faultscope_sim::{Step, World};
 
-use super::LAB;
-use super::variants::{LINES_NOT_WORDS, LOST_MAP_OUTPUT, ONE_RACK, TWO_WRITERS};
+use super::experiments::cli_tool;
+use super::{LAB, LINES_NOT_WORDS, LOST_MAP_OUTPUT, ONE_RACK, TWO_WRITERS};
 use crate::testing::{observe, oracle_seeds, random_trial, violated_properties};
 
 /// Returns the properties that a run violates within `seconds`.
@@ -81,7 +81,7 @@ fn run_tool(args: &[&str], file: Result<&str, &str>) -> Result<String, String> {
     let args: Vec<String> = args.iter().map(|word| (*word).to_owned()).collect();
     let mut read = |_: &str| file.map(str::to_owned).map_err(|reason| ToolError::Input(reason.to_owned()));
     let mut out = Vec::new();
-    match (super::cli_tool::TOOL.run)(&args, &mut read, &mut out) {
+    match (cli_tool::TOOL.run)(&args, &mut read, &mut out) {
         Ok(()) => Ok(String::from_utf8(out).expect("text")),
         Err(ToolError::Input(reason)) => Err(reason),
         Err(ToolError::Output(error)) => panic!("{error}"),

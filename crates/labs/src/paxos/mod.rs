@@ -2,27 +2,28 @@
 //! crashes.
 //!
 //! The `multi` variant has its own state machine. The others run [`faultscope_protocol::paxos`], and each
-//! naive one disables a single rule. `acceptance_tracker` tracks accepted and chosen values by observing the
-//! acceptors' messages.
+//! naive one disables a single rule.
 
-mod acceptance_tracker;
-mod controls;
-mod diagram;
-mod diagram_history;
-mod diagram_source;
+mod assumptions;
+mod model;
 mod multi;
-mod node_appearance;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
-mod vote_tracker;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::paxos::Paxos;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::PaxosModel;
+use self::multi::MULTI_PAXOS;
+use self::strings::variant;
 
 type World<'a> = TypedWorld<'a, Paxos>;
 type Node<'a> = TypedNode<'a, Paxos>;
@@ -30,9 +31,57 @@ type Step<'a> = TypedStep<'a, Paxos>;
 
 /// The Paxos lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t25",
     opening: "paxos:single;r1;s1;clients=2;proposals=1",
     ..strings::LAB
 };
+
+/// A run in which n3 and n4 choose 7, n4 forgets it in a crash, and n4 and n5 then choose 8.
+const FORGETFUL_ACCEPTOR_RUN: &str = "paxos:forgetful-acceptor;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
+    @1000do.n1.propose.1.7;@1500cut.n5;@60000crash.n4;@70000restart.n4;@80000heal;@81000cut.n3;\
+    @90000do.n2.propose.1.8;@200000heal";
+
+/// A run in which n3 accepts 7 in ballot 1.n1, n5 accepts 8 in 1.n2, and n4 accepts 7 in 2.n1. n1 wrongly
+/// learns 7, and 8 is then chosen.
+const CROSS_BALLOT_COUNT_RUN: &str = "paxos:counts-across-ballots;r1;s1;clients=0;latency_us=10000-10000;disk_us=0-0;\
+    phase_timeout_us=100000;backoff_us=10000-10000;@1000do.n1.propose.1.7;@25000cut.n4;@25001cut.n5;@35000heal;\
+    @41000do.n2.propose.1.8;@41001cut.n3;@65000cut.n4;@75000heal;@135000cut.n5;@153000cut.n3;@172000heal;\
+    @172001cut.n4";
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &VariantRow {
+        info: &variant::SINGLE.correct(
+            ASSUMPTIONS,
+            &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
+        ),
+        preset: &[],
+        model: PaxosModel,
+    },
+    &MULTI_PAXOS,
+    &VariantRow {
+        info: &variant::FORGETFUL_ACCEPTOR.naive(
+            FORGETFUL_ACCEPTOR_RUN,
+            ASSUMPTIONS,
+            &["agreement", "promise-kept"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "stable-storage")],
+        model: PaxosModel,
+    },
+    &VariantRow {
+        info: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"]),
+        preset: &[(DISABLED_RULES_KEY, "phase-2a-bound")],
+        model: PaxosModel,
+    },
+    &VariantRow {
+        info: &variant::COUNTS_ACROSS_BALLOTS.naive(
+            CROSS_BALLOT_COUNT_RUN,
+            ASSUMPTIONS,
+            &["learned-is-chosen"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "chosen")],
+        model: PaxosModel,
+    },
+];

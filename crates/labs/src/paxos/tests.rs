@@ -10,10 +10,9 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{self, Ballot, Message, Reply, Stable, Vote, multi};
 use faultscope_sim::{MonitorStatus, Node, Observation, Run, Step, StepKind};
 
-use super::LAB;
 use super::properties::{ValidityState, validity};
-use super::state::{ballot_epoch, epoch_label};
-use super::variants::{CROSS_BALLOT_COUNT_RUN, FORGETFUL_ACCEPTOR_RUN};
+use super::view::{ballot_epoch, epoch_label};
+use super::{CROSS_BALLOT_COUNT_RUN, FORGETFUL_ACCEPTOR_RUN, LAB};
 use crate::testing::{observe, oracle_trials, violated_invariants};
 
 fn violations(spec: &str) -> Vec<&'static str> {

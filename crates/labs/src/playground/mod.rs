@@ -1,25 +1,31 @@
 //! The playground: the servers run a JavaScript program that the user writes, and built-in clients test it.
 //!
-//! Each variant is a challenge, with a workload in `client`, properties in `properties`, and a starter and a
-//! solution in `programs`. The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
+//! Each variant is a challenge, with a workload, properties, and a starter and a solution in `programs`.
+//! The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
 //! except for leader election, which Maelstrom does not have.
 
-mod client;
-mod diagram;
-mod diagram_history;
+mod assumptions;
+mod model;
 mod properties;
 mod protocol;
-mod server;
-mod state_machine;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
-use self::state_machine::PlaygroundNode;
+use self::assumptions::ASSUMPTIONS;
+use self::model::{ChallengeModel, handler_call, parse};
+use self::protocol::Challenge;
+use self::protocol::client::{MAX_DELTA, MAX_VALUE};
+use self::protocol::state_machine::PlaygroundNode;
+use self::strings::{argument, command, setting, variant};
 
 type World<'a> = TypedWorld<'a, PlaygroundNode>;
 type Node<'a> = TypedNode<'a, PlaygroundNode>;
@@ -27,8 +33,94 @@ type Step<'a> = TypedStep<'a, PlaygroundNode>;
 
 /// The playground lab. On the web, its runs need [`faultscope_sandbox::load`].
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
     ..strings::LAB
 };
+
+const SERVER: Argument = argument::SERVER.argument(ArgumentKind::Server);
+const KEY: Argument = argument::KEY.argument(ArgumentKind::Number { min: 0, max: 1_000, default: 0 });
+const DELTA: Argument =
+    argument::DELTA.argument(ArgumentKind::Number { min: 0, max: MAX_DELTA as u64, default: 1 });
+const VALUE_KIND: ArgumentKind = ArgumentKind::Number { min: 1, max: MAX_VALUE as u64, default: 1 };
+const VALUE: Argument = argument::VALUE.argument(VALUE_KIND);
+const EXPECTED: Argument = argument::EXPECTED.argument(VALUE_KIND);
+
+const fn task(
+    statement: LocalizedText,
+    messages: &'static str,
+    [starter, solution]: [&'static str; 2],
+) -> CodingTask {
+    CodingTask { lab: &LAB, statement, messages, starter, solution, handler_call }
+}
+
+/// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`.
+macro_rules! challenge {
+    (
+        $challenge:ident, $strings:ident, $id:literal, $statement:ident, $messages:literal,
+        claims: [$($claim:literal),*],
+        commands: [$($command:ident($($argument:ident),*)),*],
+        preset: $preset:expr $(,)?
+    ) => {{
+        const COMMANDS: &[CommandSchema] =
+            &[$(command::$command.targeting(CommandTarget::Client, &[SERVER, $($argument),*])),*];
+        static TASK: CodingTask = task(strings::$statement, $messages, [
+            include_str!(concat!("programs/", $id, ".starter.js")),
+            include_str!(concat!("programs/", $id, ".solution.js")),
+        ]);
+        &VariantRow {
+            info: &variant::$strings.correct(ASSUMPTIONS, &["no-errors", "valid-replies", $($claim),*]),
+            preset: $preset,
+            model: ChallengeModel {
+                challenge: Challenge::$challenge,
+                task: &TASK,
+                commands: COMMANDS,
+                parse_command: |words| parse(Challenge::$challenge, COMMANDS, words),
+            },
+        }
+    }};
+}
+
+/// All challenges, the easiest first.
+static VARIANTS: &[&dyn Variant] = &[
+    challenge!(
+        Echo, ECHO, "echo", TASK_ECHO, "echo {echo} → echo_ok {echo}",
+        claims: ["available", "responsive"],
+        commands: [ECHO()],
+        preset: &[],
+    ),
+    challenge!(
+        UniqueIds, UNIQUE_IDS, "unique-ids", TASK_UNIQUE_IDS, "generate → generate_ok {id}",
+        claims: ["available", "unique", "responsive"],
+        commands: [GENERATE()],
+        // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
+        preset: &[(setting::CLIENTS.key, "3"), (setting::THINK_US.key, "10ms-60ms")],
+    ),
+    challenge!(
+        Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
+        "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
+        claims: ["available", "integrity", "delivered"],
+        commands: [BROADCAST(), READ()],
+        preset: &[(setting::SERVERS.key, "5")],
+    ),
+    challenge!(
+        Counter, G_COUNTER, "g-counter", TASK_G_COUNTER, "add {delta} → add_ok\nread → read_ok {value}",
+        claims: ["available", "no-overcount", "converges"],
+        commands: [ADD(DELTA), READ()],
+        preset: &[],
+    ),
+    challenge!(
+        LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",
+        claims: ["available", "one-leader", "failover", "agreement"],
+        commands: [LEADER()],
+        preset: &[(setting::THINK_US.key, "20ms-80ms")],
+    ),
+    challenge!(
+        KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
+        "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
+        claims: ["linearizable", "progress"],
+        commands: [WRITE(KEY, VALUE), READ(KEY), CAS(KEY, EXPECTED, VALUE)],
+        preset: &[(setting::CLIENTS.key, "3"), (setting::THINK_US.key, "40ms-160ms")],
+    ),
+];

@@ -11,9 +11,9 @@ use faultscope_sim::{
     TypedMonitor,
 };
 
-use super::client::{expected_reply, request_body};
+use super::protocol::client::{expected_reply, request_body};
+use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{Answer, Challenge, Operation, Reply, Request, abbreviate, message_id};
-use super::state_machine::PlaygroundNode;
 use super::{Step, World};
 
 /// The time in which a connected majority must elect one of its members, in microseconds.

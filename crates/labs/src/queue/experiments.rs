@@ -12,17 +12,16 @@ use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
+use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
+use super::work_queue::strings::setting as work_queue_setting;
 use super::work_queue::{Node, Step, World};
-use super::{state, variants};
-use crate::queue::work_queue::strings::setting as work_queue_setting;
+use super::{VARIANTS, query};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/queue/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 /// A classic queue whose worker crashes after three acknowledgements.
 const RABBITMQ: ProductPreset = ProductPreset {
@@ -85,7 +84,7 @@ fn run_with(
     actions: Vec<ScheduledAction>,
 ) -> Option<Run> {
     let id = product.run.split([':', ';']).nth(1)?;
-    let variant = variants::ALL.iter().find(|variant| variant.info().id == id)?;
+    let variant = VARIANTS.iter().find(|variant| variant.info().id == id)?;
     let owned = |(key, value): (&'static str, &str)| (key, value.to_owned());
     let set = product.settings().map(owned).chain(overrides.iter().copied().map(owned));
     Some(trial_run(*variant, &set.collect::<Vec<_>>(), seed, actions))
@@ -316,7 +315,7 @@ fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: 
     let set: Vec<_> = set.iter().copied().chain([(lab_setting::REFUSED.key, &*rejected)]).collect();
     let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return TrialSample::Discarded };
     run.play_until(1_000_000, u64::MAX);
-    let Some(replica) = state::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {
+    let Some(replica) = query::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {
         return TrialSample::Discarded;
     };
     let values: Vec<u32> = replica.log.iter_from(0).map(|(_, record)| record.value).collect();

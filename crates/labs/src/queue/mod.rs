@@ -2,25 +2,29 @@
 //!
 //! Most variants run [`faultscope_protocol::queue`], and each flawed one changes a single setting or rule seen
 //! in real deployments. The variants in `work_queue` are work queues, which deliver each message to one worker.
-//! `record_tracker` tracks acknowledged and committed records from outside the nodes.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod impact;
-mod node_appearance;
+mod model;
 mod properties;
-mod record_tracker;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 mod work_queue;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant, VariantInfo};
 use faultscope_protocol::queue::Queue;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::{
+    ANY_CRASHES, FLUSHED_CONSTRAINTS, ONE_CRASH_AT_A_TIME, REPLICATED_CONSTRAINTS, TRANSACTIONAL_CONSTRAINTS,
+};
+use self::model::QueueModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Queue>;
 type Node<'a> = TypedNode<'a, Queue>;
@@ -28,7 +32,7 @@ type Step<'a> = TypedStep<'a, Queue>;
 
 /// The message queue lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::REDELIVERIES, &experiments::RESTARTS, &experiments::ORDER],
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
@@ -37,3 +41,146 @@ pub static LAB: Lab = Lab {
     opening: "queue:eligible-leader-replicas;r1;s1;partitions=2;consumers=2;think_us=60000-100000",
     ..strings::LAB
 };
+
+/// Counterexample: with n3 and n4 partitioned away, n2 alone acknowledges a record and then loses it.
+const SOLE_REPLICA_LOST: &str = "queue:min-isr-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000cut.n2_n1_c1.n3_n4;@500000do.c1.send.1.1;@512000crash.n2;@600000restart.n2;@700000heal";
+
+/// Counterexample: n2 acknowledges a record and crashes before it is replicated.
+const UNREPLICATED_ACK: &str = "queue:acks-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000cut.n2.n3_n4;@60000do.c1.send.1.1;@70000crash.n2;@100000heal";
+
+/// Counterexample: the lagging n4 becomes leader while the others are down.
+const LAGGING_LEADER: &str = "queue:unclean-election;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000cut.n4;@500000do.c1.send.1.1;@600000crash.n2;@600000crash.n3;@700000heal";
+
+/// Counterexample: a lost acknowledgement makes c1 retry.
+const SENT_TWICE: &str = "queue:no-idempotence;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000do.c1.send.1.1;@51000oneway.n2.c1;@90000heal";
+
+/// Counterexample: the first record is lost and the second arrives.
+const LOST_SEND: &str = "queue:fire-and-forget;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000cut.c1;@51000do.c1.send.1.1;@60000heal;@70000do.c1.send.2.1";
+
+/// Counterexample: the consumer first polls after two records were produced.
+const LATE_JOIN: &str = "queue:joins-late;r1;s1;sends=0;consumers=1;latency_us=2000-2000;\
+    @50000do.c1.send.1.2;@150000do.c2.poll;@250000do.c1.send.3.1;@300000do.c2.poll;@400000do.c2.poll";
+
+/// Counterexample: the response to a commit times out.
+const COMMITTED_TWICE: &str = "queue:commit-then-abort;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
+    @50000do.c1.send.1.1;@75000oneway.n1.c1;@700000heal";
+
+const COMMITTED_KEPT: &str = "committed-kept";
+const IN_ORDER: &str = "in-order";
+const NO_DUPLICATE: &str = "no-duplicate";
+const NO_GAP: &str = "no-gap";
+const NONE_SKIPPED: &str = "none-skipped";
+const GROUP_ADVANCES: &str = "group-advances";
+const ONE_OWNER: &str = "one-owner";
+const ATOMIC: &str = "atomic";
+const NO_HANGING: &str = "no-hanging-transaction";
+const ABORTED_UNREAD: &str = "aborted-unread";
+
+const fn naive(
+    info: &'static VariantInfo,
+    preset: &'static [(&'static str, &'static str)],
+) -> VariantRow<QueueModel> {
+    VariantRow { info, preset, model: QueueModel { setting_constraints: &[] } }
+}
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &VariantRow {
+        info: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
+            ONE_CRASH_AT_A_TIME,
+            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
+        ),
+        preset: &[],
+        model: QueueModel { setting_constraints: REPLICATED_CONSTRAINTS },
+    },
+    &VariantRow {
+        info: &variant::ACKS_ALL.correct(
+            ANY_CRASHES,
+            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
+        ),
+        preset: &[(setting::FLUSH.key, setting::Flush::Each.id()), (DISABLED_RULES_KEY, "eligible-leader")],
+        model: QueueModel { setting_constraints: FLUSHED_CONSTRAINTS },
+    },
+    &VariantRow {
+        info: &variant::TRANSACTIONAL.correct(
+            ONE_CRASH_AT_A_TIME,
+            &[
+                COMMITTED_KEPT,
+                IN_ORDER,
+                NO_DUPLICATE,
+                ONE_OWNER,
+                NONE_SKIPPED,
+                GROUP_ADVANCES,
+                ATOMIC,
+                NO_HANGING,
+                ABORTED_UNREAD,
+            ],
+        ),
+        preset: &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+        ],
+        model: QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS },
+    },
+    &naive(
+        &variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
+        &[(setting::ACKS.key, setting::Acks::Value1.id())],
+    ),
+    &naive(
+        &variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
+        &[(setting::MIN_ISR.key, "1")],
+    ),
+    &naive(
+        &variant::UNCLEAN_ELECTION.naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
+        &[(setting::UNCLEAN.key, setting::Unclean::True.id()), (DISABLED_RULES_KEY, "eligible-leader")],
+    ),
+    &naive(
+        &variant::NO_IDEMPOTENCE.naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE]),
+        &[(setting::IDEMPOTENCE.key, setting::Idempotence::False.id())],
+    ),
+    &naive(
+        &variant::FIRE_AND_FORGET.naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP]),
+        &[
+            (setting::ACKS.key, setting::Acks::Value0.id()),
+            (setting::IDEMPOTENCE.key, setting::Idempotence::False.id()),
+        ],
+    ),
+    &naive(
+        &variant::JOINS_LATE.naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED]),
+        &[(setting::OFFSET_RESET.key, setting::OffsetReset::Latest.id())],
+    ),
+    &naive(
+        &variant::READ_UNCOMMITTED.naive(
+            "queue:read-uncommitted;r1;s1",
+            ONE_CRASH_AT_A_TIME,
+            &[ABORTED_UNREAD],
+        ),
+        &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadUncommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+        ],
+    ),
+    &naive(
+        &variant::COMMIT_THEN_ABORT.naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE]),
+        &[
+            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
+            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
+            (setting::TOPICS.key, "2"),
+            (setting::PARTITIONS.key, "2"),
+            (DISABLED_RULES_KEY, "commit-is-retried"),
+        ],
+    ),
+    &work_queue::WORK_QUEUE,
+    &work_queue::CONFIRMS,
+    &work_queue::AUTO_ACK,
+    &work_queue::PERSISTENT_ONLY,
+];

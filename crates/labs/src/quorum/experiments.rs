@@ -9,16 +9,14 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting, Settings, engine};
 use faultscope_protocol::quorum::Reply;
 use faultscope_sim::{Action, Latency, LatencyDistribution, LinkSelector, Run};
+use strings::{experiment, setting};
 
-use super::Step;
 use super::strings::setting as lab_setting;
-use super::variants::STRICT;
+use super::{STRICT, Step};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/quorum/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 /// The paper's results for N = 3, R = W = 1 and a 1 ms mean latency for messages other than writes, as (mean
 /// write latency in µs, time since the write in µs, fraction of fresh reads).

@@ -2,20 +2,26 @@
 //!
 //! All variants run [`faultscope_protocol::quorum`] with different settings or disabled rules.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::quorum::Quorum;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::{CART_COMMANDS, QuorumModel, REGISTER_COMMANDS};
+use self::properties::ConsistencyGuarantee;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Quorum>;
 type Node<'a> = TypedNode<'a, Quorum>;
@@ -23,7 +29,7 @@ type Step<'a> = TypedStep<'a, Quorum>;
 
 /// The quorum lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::STALENESS],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "quorum:strict;r1;s4;servers=5;replicas=5;read_quorum=3;write_quorum=3;commands=0;\
@@ -32,4 +38,69 @@ pub static LAB: Lab = Lab {
         @400000do.c2.read.1;@500000crash.n4;@550000do.c1.write.1.3;@650000restart.n4;@700000do.c2.read.1;t70",
     opening: "quorum:strict;r1;s1;servers=5;replicas=5;read_quorum=3;write_quorum=3;think_us=100000-200000",
     ..strings::LAB
+};
+
+/// Counterexample: only n1 has the second write, and n2 answers the read first.
+const DISJOINT_QUORUMS: &str = "quorum:weak;r1;s1;commands=0;@10000do.c1.write.1.1;\
+    @100000latency.c1-n2.80000-80000;@100000latency.c1-n3.80000-80000;@100000latency.n1-c2.30000-30000;\
+    @101000do.c1.write.1.2;@140000do.c2.read.1";
+/// Counterexample: n1 is down during the second write, then restarts.
+const MISSED_WRITE: &str = "quorum:no-versions;r1;s1;commands=0;@10000do.c1.write.1.1;\
+    @100000crash.n1;@110000do.c1.write.1.2;@200000restart.n1;@250000do.c2.read.1";
+/// Counterexample: fallbacks store the second write while n1 to n3 are partitioned away, and the read then
+/// goes to n1 to n3.
+const SLOPPY_WRITE: &str = "quorum:sloppy;r1;s1;commands=0;@10000do.c1.write.1.1;\
+    @100000cut.n1_n2_n3.n4_n5_c1_c2;@110000do.c1.write.1.2;@350000heal;@351000do.c2.read.1";
+/// Counterexample: c2's clock is behind, so its later write gets an older timestamp than c1's.
+const SKEWED_CLOCK: &str = "quorum:lww;r1;s1;commands=0;@5000clock.c2.-1000000.0;\
+    @2000000do.c1.write.1.1;@2200000do.c2.write.1.2;@2400000do.c1.read.1";
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &STRICT,
+    &VariantRow {
+        info: &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]),
+        preset: &[
+            (DISABLED_RULES_KEY, "write-back"),
+            (setting::READ_QUORUM.key, "1"),
+            (setting::WRITE_QUORUM.key, "1"),
+        ],
+        model: STRICT.model,
+    },
+    &VariantRow {
+        info: &variant::NO_VERSIONS.naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"]),
+        preset: &[(DISABLED_RULES_KEY, "newest-version")],
+        model: STRICT.model,
+    },
+    &VariantRow {
+        info: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
+        preset: &[],
+        model: QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model },
+    },
+    &VariantRow {
+        info: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
+        preset: &[(setting::SERVERS.key, "5"), (DISABLED_RULES_KEY, "own-replicas+write-back")],
+        model: STRICT.model,
+    },
+    &VariantRow {
+        info: &variant::LWW.naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"]),
+        preset: &[(setting::VERSIONS.key, setting::Versions::Clock.id()), (DISABLED_RULES_KEY, "write-back")],
+        model: QuorumModel { commands: CART_COMMANDS, ..STRICT.model },
+    },
+    &VariantRow {
+        info: &variant::SIBLINGS.correct(ASSUMPTIONS, &["no-update-lost", "converges"]),
+        preset: &[
+            (setting::SERVERS.key, "5"),
+            (setting::VERSIONS.key, setting::Versions::Vector.id()),
+            (DISABLED_RULES_KEY, "own-replicas+write-back"),
+        ],
+        model: QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS },
+    },
+];
+
+/// Strict quorums (R + W > N) without write-back.
+const STRICT: VariantRow<QuorumModel> = VariantRow {
+    info: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
+    preset: &[(DISABLED_RULES_KEY, "write-back")],
+    model: QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS },
 };

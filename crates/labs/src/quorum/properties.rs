@@ -2,14 +2,13 @@
 
 use faultscope_core::collections::{PersistentMap, VecMap};
 use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::linearizability;
-use faultscope_framework::lab::linearizability::{HistoryAdapter, KeyOperation, KeyResult};
+use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominates, items, merge};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor, stable_hash};
 
-use super::state::{Hints, Store, format_items, format_value, replicas, storage};
-use super::strings::setting;
+use super::query::{Hints, Store, replicas, storage};
+use super::strings::{format_items, format_value, setting};
 use super::{Step, World};
 
 /// The consistency guarantee that a variant is checked for.

@@ -7,8 +7,7 @@ use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Rule, Stable};
 use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
 
-use super::LAB;
-use super::variants::{DISJOINT_QUORUMS, MISSED_WRITE, SKEWED_CLOCK, SLOPPY_WRITE};
+use super::{DISJOINT_QUORUMS, LAB, MISSED_WRITE, SKEWED_CLOCK, SLOPPY_WRITE};
 use crate::testing::{observe, oracle_trials};
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {

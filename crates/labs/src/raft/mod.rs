@@ -1,22 +1,24 @@
 //! The Raft lab: leader election, log replication, and the violations caused by disabling each rule.
 
-mod controls;
-mod diagram;
-mod diagram_history;
-pub mod elections;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod stall_reason;
+pub mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
-use faultscope_protocol::raft::Raft;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, engine};
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
-pub use variants::FIGURE_8;
+
+use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
+use self::model::RaftModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Raft>;
 type Node<'a> = TypedNode<'a, Raft>;
@@ -24,7 +26,7 @@ type Step<'a> = TypedStep<'a, Raft>;
 
 /// The Raft lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[
         &experiments::DOWNTIME,
         &experiments::WAN,
@@ -37,3 +39,158 @@ pub static LAB: Lab = Lab {
     opening: "raft:basic;r1;s1;servers=5;clients=1;think_us=150000-250000",
     ..strings::LAB
 };
+
+const PRE_VOTE: Params = Params { pre_vote: true, ..Params::PAPER };
+const SINGLE_SERVER_CHANGES: Params = Params { changes: MembershipMode::Single, ..PRE_VOTE };
+
+/// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (8).
+const GUARANTEES: &[&str] = &[
+    "election-safety",
+    "leader-append-only",
+    "log-matching",
+    "leader-completeness",
+    "state-machine-safety",
+    "one-vote-a-term",
+    "term-monotone",
+    "leader-elected",
+    "linearizable",
+];
+
+static BASIC: VariantRow<RaftModel> = VariantRow {
+    info: &variant::BASIC.correct(ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: RaftModel { base: Params::PAPER },
+};
+
+static CHECK_QUORUM: VariantRow<RaftModel> = VariantRow {
+    info: &variant::CHECK_QUORUM.correct(ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: RaftModel { base: Params { check_quorum: true, ..Params::PAPER } },
+};
+
+static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = VariantRow {
+    info: &variant::CHECK_QUORUM_PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
+    preset: &[],
+    model: RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } },
+};
+
+/// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
+pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
+    latency_us=10000-12000;disk_us=0-0;\
+    @10000fire.n1.0;@60000cut.n1_n2.n3_n4_n5;@70000do.n1.write.x.1;@100000crash.n1;@110000heal;\
+    @120000fire.n5.0;@143900cut.n5;@144000do.n5.write.x.2;@150000crash.n5;@200000heal;@210000restart.n1;\
+    @212000fire.n1.0;@213000cut.n4_n5;@220000fire.n1.0;@400000crash.n1;@410000heal;@420000restart.n5;@430000fire.n5.0;\
+    @480000fire.n5.0;@700000restart.n1";
+
+/// A run in which n3 votes for n1, forgets the vote in a crash, and votes for n2 in the same term. The two
+/// leaders' logs diverge.
+const TWO_LEADERS_RUN: &str = "raft:forget-vote;r1;s1;servers=3;clients=0;\
+    election_timeout_us=8000000-9000000;latency_us=10000-12000;disk_us=0-0;\
+    @10000fire.n1.0;@11000cut.n2;@60000crash.n3;@70000restart.n3;@100000heal;@101000cut.n1;@110000fire.n2.0;\
+    @160000do.n1.write.x.1;@161000do.n2.write.x.2;@200000heal";
+
+/// A run in which n2 elects n3, although n3 lacks an entry that n1 and n2 have committed.
+const STALE_CANDIDATE_RUN: &str = "raft:no-log-check;r1;s1;servers=3;clients=0;\
+    election_timeout_us=8000000-9000000;latency_us=10000-12000;disk_us=0-0;@10000fire.n1.0;@60000cut.n3;\
+    @70000do.n1.write.x.1;@150000heal;@151000cut.n1;@160000fire.n3.0;@220000do.n3.write.x.2;@300000heal";
+
+/// A run in which the partitioned former leader n1 serves c1 a read that misses a write committed by n2.
+const STALE_READ_RUN: &str = "raft:local-read;r1;s1;servers=3;clients=1;think_us=9000000-9000000;\
+    election_timeout_us=8000000-9000000;latency_us=10000-12000;disk_us=0-0;@10000fire.n1.0;@60000cut.n1.n2_n3;\
+    @70000fire.n2.0;@120000do.n2.write.x.1;@200000do.c1.read.x";
+
+/// A run in which n2 changes the membership in term 2 before committing an entry from that term. n2 and n3
+/// are then a majority of three, while n1, n4 and n5 are a majority of the five in n1's configuration from
+/// term 1.
+const DISJOINT_MAJORITIES_RUN: &str = "raft:eager-membership;r1;s1;servers=4;clients=0;\
+    election_timeout_us=200000-9000000;latency_us=10000-10000;disk_us=0-0;@10000fire.n1.0;@60000do.n1.write.x.1;\
+    @90000join.n5;@119000cut.n1_n5.n2_n3_n4;@120000do.n1.add.n5;@400000fire.n2.0;@450000cut.n4;\
+    @460000do.n2.remove.n1;@500000heal;@501000cut.n2_n3.n1_n4_n5;@800000fire.n1.0;@900000do.n1.write.x.9;\
+    @1000000heal";
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &BASIC,
+    &VariantRow {
+        info: &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
+        preset: &[],
+        model: RaftModel { base: PRE_VOTE },
+    },
+    &CHECK_QUORUM,
+    &CHECK_QUORUM_PREVOTE,
+    &VariantRow {
+        info: &variant::SNAPSHOT.correct(ASSUMPTIONS, GUARANTEES),
+        preset: &[(setting::SNAPSHOT_AFTER.key, "8")],
+        model: RaftModel { base: Params::PAPER },
+    },
+    &VariantRow {
+        info: &variant::READ_INDEX.correct(ASSUMPTIONS, GUARANTEES),
+        preset: &[],
+        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
+    },
+    &VariantRow {
+        info: &variant::LEASE.correct(LEASE_ASSUMPTIONS, GUARANTEES),
+        preset: &[],
+        model: RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } },
+    },
+    &VariantRow {
+        info: &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES),
+        preset: &[],
+        model: RaftModel { base: SINGLE_SERVER_CHANGES },
+    },
+    &VariantRow {
+        info: &variant::MEMBERSHIP_JOINT.correct(ASSUMPTIONS, GUARANTEES),
+        preset: &[],
+        model: RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } },
+    },
+    &VariantRow {
+        info: &variant::COMMIT_BY_COUNTING.naive(
+            FIGURE_8,
+            ASSUMPTIONS,
+            &["leader-completeness", "state-machine-safety"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "leaders-4")],
+        model: RaftModel { base: Params::PAPER },
+    },
+    &VariantRow {
+        info: &variant::FORGET_VOTE.naive(
+            TWO_LEADERS_RUN,
+            ASSUMPTIONS,
+            &["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "persistent-vote")],
+        model: RaftModel { base: Params::PAPER },
+    },
+    &VariantRow {
+        info: &variant::NO_LOG_CHECK.naive(
+            STALE_CANDIDATE_RUN,
+            ASSUMPTIONS,
+            &["leader-completeness", "state-machine-safety"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "up-to-date")],
+        model: RaftModel { base: Params::PAPER },
+    },
+    &VariantRow {
+        info: &variant::FIXED_TIMEOUT.naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"]),
+        preset: &[
+            (DISABLED_RULES_KEY, "random-timeout"),
+            (engine::LATENCY_US.key, "10000-10000"),
+            (setting::CLIENTS.key, "0"),
+        ],
+        model: RaftModel { base: Params::PAPER },
+    },
+    &VariantRow {
+        info: &variant::LOCAL_READ.naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"]),
+        preset: &[(DISABLED_RULES_KEY, "read")],
+        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
+    },
+    &VariantRow {
+        info: &variant::EAGER_MEMBERSHIP.naive(
+            DISJOINT_MAJORITIES_RUN,
+            ASSUMPTIONS,
+            &["leader-completeness", "state-machine-safety"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "config-own-term")],
+        model: RaftModel { base: SINGLE_SERVER_CHANGES },
+    },
+];

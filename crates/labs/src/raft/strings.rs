@@ -1,9 +1,26 @@
 //! Localised strings generated from `raft.i18n`.
 
 use faultscope_protocol::raft::{
-    Command, LogOperation, Message, Note, Reply, Value as Found, VoteDenialReason, key_name,
+    Command, LogOperation, MemberSet, Message, Note, Reply, Value as Found, VoteDenialReason, key_name,
 };
 
-use super::node_appearance::{format_members, format_op_short};
-
 include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));
+
+/// Formats a set of servers, such as `n1,n2,n3`.
+pub(super) fn format_members(members: MemberSet) -> String {
+    let names: Vec<String> = members.iter().map(|server| server.to_string()).collect();
+    names.join(",")
+}
+
+/// Formats an operation compactly, showing a configuration by its size and a read in words.
+pub(super) fn format_op_short(op: &LogOperation) -> String {
+    match op {
+        LogOperation::Config { members, outgoing, .. } if outgoing.is_empty() => {
+            format!("C{}", members.len())
+        }
+        LogOperation::Config { members, outgoing, .. } => format!("C{}/{}", outgoing.len(), members.len()),
+        LogOperation::Noop => "no-op".to_owned(),
+        LogOperation::Read { key, .. } => format!("read {}", key_name(*key)),
+        other => format_op(other),
+    }
+}

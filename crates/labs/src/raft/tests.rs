@@ -10,7 +10,9 @@ use faultscope_protocol::raft::{LogOperation, Raft};
 use faultscope_sim::{MonitorStatus, Run};
 
 use super::strings::setting;
-use super::{LAB, elections};
+use super::{
+    DISJOINT_MAJORITIES_RUN, FIGURE_8, LAB, STALE_CANDIDATE_RUN, STALE_READ_RUN, TWO_LEADERS_RUN, query,
+};
 use crate::testing::violated_invariants;
 
 fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'static str, u64)> {
@@ -65,14 +67,14 @@ fn violations(spec: &str) -> Vec<&'static str> {
 
 #[test]
 fn figure_8_run_violates_only_commit_by_counting() {
-    let spec = super::variants::FIGURE_8;
+    let spec = FIGURE_8;
     assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
     assert_eq!(violations(&spec.replace("commit-by-counting", "basic")), Vec::<&str>::new());
 }
 
 #[test]
 fn two_leaders_run_violates_only_forget_vote() {
-    let spec = super::variants::TWO_LEADERS_RUN;
+    let spec = TWO_LEADERS_RUN;
     assert_eq!(
         violations(spec),
         ["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"]
@@ -123,16 +125,16 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
         session.play_ahead(3_000_000, 100_000);
         let (mut first, mut first_contact_us) = (None, std::collections::BTreeMap::new());
         session.run().replay(1, session.len(), |state, step| {
-            first = first.or_else(|| elections::election_winner((&state.world).into(), step.into()));
-            if let Some((node, leader, term)) = elections::delivered_append_entries(step.into()) {
+            first = first.or_else(|| query::election_winner((&state.world).into(), step.into()));
+            if let Some((node, leader, term)) = query::delivered_append_entries(step.into()) {
                 assert!(first.is_some_and(|(elected, first)| leader == elected || term > first));
                 first_contact_us.entry(node).or_insert(step.at_us);
             }
         });
         let (winner, term) = first.expect("a server should win an election");
         // Another server may have won a later term since.
-        let (_, last) = elections::leader((&session.run().head().world).into())
-            .expect("the cluster should have a leader");
+        let (_, last) =
+            query::leader((&session.run().head().world).into()).expect("the cluster should have a leader");
         assert!(term >= 2 && last >= term && first_contact_us.len() >= 3, "{first_contact_us:?}");
         winners.insert(winner.number());
     }
@@ -141,7 +143,7 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
 
 #[test]
 fn stale_candidate_run_violates_only_no_log_check() {
-    let spec = super::variants::STALE_CANDIDATE_RUN;
+    let spec = STALE_CANDIDATE_RUN;
     assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
     assert_eq!(violations(&spec.replace("no-log-check", "basic")), Vec::<&str>::new());
 }
@@ -165,7 +167,7 @@ fn only_fixed_timeout_fails_to_elect() {
 
 #[test]
 fn stale_read_run_violates_only_local_read() {
-    let spec = super::variants::STALE_READ_RUN;
+    let spec = STALE_READ_RUN;
     assert_eq!(violations(spec), ["linearizable"]);
     for correct in ["basic", "read-index", "lease", "prevote"] {
         assert_eq!(violations(&spec.replace("local-read", correct)), Vec::<&str>::new(), "{correct}");
@@ -174,7 +176,7 @@ fn stale_read_run_violates_only_local_read() {
 
 #[test]
 fn disjoint_majorities_run_violates_only_eager_membership() {
-    let spec = super::variants::DISJOINT_MAJORITIES_RUN;
+    let spec = DISJOINT_MAJORITIES_RUN;
     assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
     for correct in ["membership", "membership-joint"] {
         assert_eq!(violations(&spec.replace("eager-membership", correct)), Vec::<&str>::new(), "{correct}");

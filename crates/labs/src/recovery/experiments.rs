@@ -10,16 +10,14 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::recovery::{Message, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, StepKind};
+use strings::{experiment, setting};
 
-use super::Step;
 use super::strings::setting as lab_setting;
-use super::variants::COORDINATED;
+use super::{COORDINATED, Step};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/recovery/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 /// The checkpoint intervals compared.
 const INTERVALS_US: [u64; 3] = [100_000, 200_000, 400_000];

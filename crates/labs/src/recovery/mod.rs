@@ -3,20 +3,25 @@
 //! All variants run [`faultscope_protocol::recovery`], each with a different checkpointing method or a
 //! disabled rule.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::recovery::RecoveryNode;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::RecoveryModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, RecoveryNode>;
 type Node<'a> = TypedNode<'a, RecoveryNode>;
@@ -24,10 +29,48 @@ type Step<'a> = TypedStep<'a, RecoveryNode>;
 
 /// The recovery lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::RESPONSE_LATENCY, &experiments::INTERVAL],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "recovery:independent;r1;s4;clients=2;@450000crash.n2;@500000restart.n2;t70",
     opening: "recovery:coordinated;r1;s1;clients=2;interval_us=200000",
     ..strings::LAB
 };
+
+const CLAIMS: &[&str] = &["cut-consistent", "money-conserved", "no-orphan", "permanent-kept", "answers-kept"];
+
+/// Counterexample: one crash orphans messages that other branches have received.
+const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1;@1600000restart.n1";
+
+/// Counterexample: n1 rolls back its transfers, but the receivers keep the money.
+const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
+
+const COORDINATED: VariantRow<RecoveryModel> = VariantRow {
+    info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[],
+    model: RecoveryModel,
+};
+
+const VARIANTS: &[&dyn Variant] = &[
+    &COORDINATED,
+    &VariantRow {
+        info: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::METHOD.key, setting::Method::Markers.id())],
+        model: RecoveryModel,
+    },
+    &VariantRow {
+        info: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::METHOD.key, setting::Method::Log.id())],
+        model: RecoveryModel,
+    },
+    &VariantRow {
+        info: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
+        preset: &[(DISABLED_RULES_KEY, "together")],
+        model: RecoveryModel,
+    },
+    &VariantRow {
+        info: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
+        preset: &[(DISABLED_RULES_KEY, "undo-orphans")],
+        model: RecoveryModel,
+    },
+];

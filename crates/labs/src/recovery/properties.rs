@@ -8,7 +8,7 @@ use faultscope_protocol::recovery::{
 };
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::state::{branch, recoverable_account};
+use super::query::{branch, recoverable_account};
 use super::{Node, Step, World};
 
 /// Returns the properties shared by all variants.

@@ -6,9 +6,8 @@ use faultscope_core::NodeId;
 use faultscope_protocol::recovery::{Message, Note, Order, Reply, Rule};
 use faultscope_sim::{Action, MonitorStatus, Payload, Step, StepKind};
 
-use super::LAB;
-use super::state::branch;
-use super::variants::{DOMINO_RUN, ORPHAN_RUN};
+use super::query::branch;
+use super::{DOMINO_RUN, LAB, ORPHAN_RUN};
 use crate::testing::oracle_trials;
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {

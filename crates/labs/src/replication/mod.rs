@@ -3,20 +3,25 @@
 //! All variants run [`faultscope_protocol::replication`]. They differ in how many standbys confirm a write,
 //! how many are consulted before a promotion, and which rule is disabled.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
 use faultscope_protocol::replication::Replication;
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::ReplicationModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Replication>;
 type Node<'a> = TypedNode<'a, Replication>;
@@ -24,7 +29,7 @@ type Step<'a> = TypedStep<'a, Replication>;
 
 /// The replication lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[
         &experiments::REPLICA_LAG,
         &experiments::LOST_AT_PROMOTION,
@@ -39,3 +44,76 @@ pub static LAB: Lab = Lab {
     opening: "replication:quorum-ack;r1;s1;clients=1;latency_us=5000-15000;apply_us=20000",
     ..strings::LAB
 };
+
+/// Counterexample: the partitioned n1 acknowledges a1 without replicating it, then crashes.
+const LOST_WRITE: &str = "replication:async;r1;s1;clients=1;operations=0;latency_us=5000-5000;disk_us=1000-1000;\
+    @300000cut.n1.n2_n3;@301000do.c1.write;@400000crash.n1;@401000heal";
+
+/// Counterexample: the only standby is down past the semi-synchronous timeout, and the primary crashes after
+/// acknowledging alone.
+const DEGRADED: &str = "replication:semi-sync;r1;s1;clients=1;operations=0;latency_us=5000-5000;\
+    disk_us=1000-1000;@300000crash.n2;@301000do.c1.write;@1500000crash.n1;@1501000restart.n2";
+
+/// Counterexample: n1 is partitioned from the manager but not from its client, so two servers accept writes.
+const TWO_WRITERS: &str = "replication:no-fencing;r1;s1;clients=2;operations=0;latency_us=5000-5000;\
+    disk_us=1000-1000;@300000cut.n1_c1.n2_n3_n4_c2;@1200000do.c1.write;@1200000do.c2.write";
+
+/// Counterexample: a temporary partition makes the standbys stop replicating, and the primary later crashes.
+const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;operations=30;@1500000cut.n1.n2_n3;\
+    @4000000heal;@6000000crash.n1;@7000000restart.n1";
+
+/// One standby confirms each write, and a failover consults all of them.
+static QUORUM_ACK: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[],
+    model: ReplicationModel,
+};
+
+/// Writes are acknowledged without confirmation.
+static ASYNC: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
+    preset: &[(setting::WAIT_FOR.key, "0")],
+    model: ReplicationModel,
+};
+
+/// One standby confirms each write, unless the primary times out.
+static SEMI_SYNC: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
+    preset: &[(setting::STANDBYS.key, "1"), (setting::ASK.key, "1"), (DISABLED_RULES_KEY, "keep-waiting")],
+    model: ReplicationModel,
+};
+
+/// Asynchronous replication without fencing of the old primary.
+static NO_FENCING: VariantRow<ReplicationModel> = VariantRow {
+    info: &variant::NO_FENCING.naive(
+        TWO_WRITERS,
+        ASSUMPTIONS,
+        &["one-writer", "acknowledged-survive", "log-prefix"],
+    ),
+    preset: &[(setting::WAIT_FOR.key, "0"), (DISABLED_RULES_KEY, "fence")],
+    model: ReplicationModel,
+};
+
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &QUORUM_ACK,
+    &VariantRow {
+        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::WAIT_FOR.key, "4"), (setting::ASK.key, "1")],
+        model: ReplicationModel,
+    },
+    &ASYNC,
+    &SEMI_SYNC,
+    &NO_FENCING,
+    &VariantRow {
+        info: &variant::PULL_COPY.naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"]),
+        preset: &[
+            (setting::WAIT_FOR.key, "0"),
+            (setting::COPYING.key, setting::Copying::Pull.id()),
+            (DISABLED_RULES_KEY, "pull-again"),
+        ],
+        model: ReplicationModel,
+    },
+];
+
+const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "primary-reads", "caught-up"];

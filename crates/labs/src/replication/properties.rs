@@ -14,8 +14,8 @@ use faultscope_sim::{
     HistorySource, Monitor, Observation, Property, PropertyKind, StableHasher, StepKind, TypedMonitor,
 };
 
-use super::state::{self, as_server, record_label};
-use super::strings::setting;
+use super::query::{self, as_server};
+use super::strings::{record_label, setting};
 use super::{Node, Step, World};
 
 /// Returns the lab's properties.
@@ -255,7 +255,7 @@ fn caught_up(monitor: &mut LagMonitor, world: World<'_>, step: Step<'_>) -> Obse
     if step.node.is_none_or(NodeId::is_client) {
         return Observation::NotApplicable;
     }
-    let Some((primary, leading)) = state::primary(world).and_then(|node| Some((node.id, as_server(node)?)))
+    let Some((primary, leading)) = query::primary(world).and_then(|node| Some((node.id, as_server(node)?)))
     else {
         return Observation::NotApplicable;
     };

@@ -2,8 +2,6 @@
 
 use faultscope_protocol::replication::{Command, Message, Note, Record, Reply};
 
-use super::state::record_label;
-
 include!(concat!(env!("OUT_DIR"), "/replication/replication.rs"));
 
 /// Formats a batch of records as `a3` or `a3…b2`.
@@ -13,4 +11,14 @@ pub(super) fn format_batch(records: &[Record]) -> String {
         [one] => record_label(*one),
         [first, .., last] => format!("{}…{}", record_label(*first), record_label(*last)),
     }
+}
+
+/// Returns a label such as `E2`, or an empty string for epoch 0.
+pub(super) fn format_epoch(epoch: u32) -> String {
+    if epoch == 0 { String::new() } else { format!("E{epoch}") }
+}
+
+/// Labels a record with its write, or with the epoch that it opens.
+pub(super) fn record_label(record: Record) -> String {
+    record.write.map_or_else(|| format_epoch(record.epoch), |write| write.to_string())
 }

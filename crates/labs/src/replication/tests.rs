@@ -10,10 +10,9 @@ use faultscope_sim::{History, Step, StepKind, World};
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
-use super::LAB;
-use super::diagram_history::ReplicationHistory;
 use super::experiments::REPLICA_LAG;
-use super::variants::{DEGRADED, FALSE_SUSPICION, LOST_WRITE, TWO_WRITERS};
+use super::view::history::ReplicationHistory;
+use super::{DEGRADED, FALSE_SUSPICION, LAB, LOST_WRITE, TWO_WRITERS};
 use crate::testing::{
     assert_only_flawed_variants_fail, assert_shows, observe, oracle_trials, random_trial,
     violated_properties, visit_forwards_and_backwards,

@@ -1,26 +1,26 @@
 //! The hash ring lab: key placement, and key migration when nodes join or leave.
 
-mod cli_tool;
-mod controls;
-mod diagram;
+mod assumptions;
 mod experiments;
-mod node_appearance;
-mod ownership;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
-mod variants;
-
 #[cfg(test)]
 mod tests;
+mod view;
 
-use std::sync::Arc;
-
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::ring::Ring;
 use faultscope_protocol::ring::placement::Algorithm;
-use faultscope_protocol::ring::{Items, Phase, Ring, StableStore, Store, View};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::experiments::cli_tool;
+use self::model::RingModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Ring>;
 type Node<'a> = TypedNode<'a, Ring>;
@@ -28,7 +28,7 @@ type Step<'a> = TypedStep<'a, Ring>;
 
 /// The hash ring lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     // Keep the CLI tool out of the web build.
     tools: if cfg!(target_arch = "wasm32") { &[] } else { &[cli_tool::TOOL] },
     experiments: &[
@@ -47,97 +47,90 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-/// The index of the key that the hot workload reads.
-const HOT_KEY: u32 = 7;
+/// Bounded loads do not claim minimal movement, since a change displaces a few other keys.
+const BOUNDED_CLAIMS: &[&str] = &["one-owner", "within-bound", "distinct-replicas", "no-miss", "placed"];
 
-/// Returns whether an algorithm hashes servers onto a ring. Hash slots are assigned by a table instead.
-fn has_ring(algorithm: Algorithm) -> bool {
-    algorithm.ring_bits().is_some() && algorithm != Algorithm::Slots
-}
+const CLAIMS: &[&str] = &["one-owner", "only-what-must", "distinct-replicas", "no-miss", "placed"];
 
-/// Returns whether an algorithm claims to keep every server's load within a bound.
-fn has_load_bound(algorithm: Algorithm) -> bool {
-    matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
-}
+/// The properties that every modulo placement violates.
+const VIOLATED_CLAIMS: &[&str] = &["one-owner", "only-what-must", "no-miss"];
 
-/// Returns a server's durable state.
-fn durable_store(node: Node<'_>) -> Option<&StableStore> {
-    node.durable()?.store.as_ref()
-}
+/// Counterexample: the second server is removed from the list.
+const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after_us=0;@200000do.n2.leave";
 
-/// Returns a node's view, from disk if it is down.
-fn view_of(node: Node<'_>) -> Option<&Arc<View>> {
-    match node.machine() {
-        Some(machine) => Some(machine.view()),
-        None => durable_store(node).map(|store| &store.view),
-    }
-}
+/// A preset that schedules the leave before the join, so that the leaving server is still the last one.
+const LAST_LEAVES_FIRST: &[(&str, &str)] =
+    &[(setting::JOIN_AFTER_US.key, "4000000"), (setting::LEAVE_AFTER_US.key, "400000")];
 
-/// Returns a server's items, from disk if it is down.
-fn items_of(node: Node<'_>) -> Option<&Items> {
-    match node.machine() {
-        Some(machine) => machine.as_store().map(Store::items),
-        None => durable_store(node).map(|store| &store.items),
-    }
-}
+/// A ring that identifies servers by name.
+static RING: VariantRow<RingModel> = VariantRow {
+    info: &variant::RING.correct(ASSUMPTIONS, CLAIMS),
+    preset: &[],
+    model: RingModel { algorithm: Algorithm::Ring },
+};
 
-/// Returns the newest view held by any server.
-fn newest_view(world: World<'_>) -> Option<&Arc<View>> {
-    world.servers().filter_map(view_of).max_by_key(|view| view.version())
-}
+/// A ring that identifies servers by list position.
+static BY_POSITION: VariantRow<RingModel> = VariantRow {
+    info: &variant::BY_POSITION.naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS),
+    preset: &[],
+    model: RingModel { algorithm: Algorithm::ByPosition },
+};
 
-/// Returns the members that serve reads.
-fn read_members(view: &View) -> &[NodeId] {
-    match view.change().map(|change| change.phase) {
-        None | Some(Phase::Copy) => view.members(),
-        Some(Phase::Switch | Phase::Move) => view.members_next(),
-    }
-}
+/// A ring whose unmixed hash clusters keys.
+static UNMIXED: VariantRow<RingModel> = VariantRow {
+    info: &variant::UNMIXED.naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"]),
+    preset: &[(setting::BOUND_PERCENT.key, "200")],
+    model: RingModel { algorithm: Algorithm::Unmixed },
+};
 
-/// A node's status in a view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum MemberStatus {
-    /// A member that also coordinates membership changes.
-    Coordinator,
-    /// An ordinary member.
-    Member,
-    /// Receiving its keys.
-    Joining,
-    /// Handing off its keys.
-    Leaving,
-    /// Declared dead.
-    Dead,
-    /// Not yet joined.
-    Standby,
-    /// A former member.
-    Left,
-}
-
-impl MemberStatus {
-    fn in_view(view: &View, node: NodeId, is_coordinator: bool) -> Self {
-        let is_member = view.members().contains(&node);
-        let is_next_member = view.members_next().contains(&node);
-        match (is_member, is_next_member) {
-            _ if view.dead().contains(&node) => Self::Dead,
-            (true, true) if is_coordinator => Self::Coordinator,
-            (true, true) => Self::Member,
-            (false, true) => Self::Joining,
-            (true, false) => Self::Leaving,
-            (false, false) if view.membership().retired.contains(&node) => Self::Left,
-            (false, false) => Self::Standby,
-        }
-    }
-
-    /// Returns the name used in traces.
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Coordinator => "steward",
-            Self::Member => "member",
-            Self::Joining => "joining",
-            Self::Leaving => "leaving",
-            Self::Dead => "gone",
-            Self::Standby => "standby",
-            Self::Left => "left",
-        }
-    }
-}
+/// All variants. The first is the default.
+static VARIANTS: &[&dyn Variant] = &[
+    &RING,
+    &VariantRow {
+        info: &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::Ketama },
+    },
+    &VariantRow {
+        info: &variant::JUMP.correct(ASSUMPTIONS, CLAIMS),
+        preset: LAST_LEAVES_FIRST,
+        model: RingModel { algorithm: Algorithm::Jump },
+    },
+    &VariantRow {
+        info: &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::Rendezvous },
+    },
+    &VariantRow {
+        info: &variant::BOUNDED_LOAD.correct(ASSUMPTIONS, BOUNDED_CLAIMS),
+        preset: &[(setting::REPLICATION_FACTOR.key, "1")],
+        model: RingModel { algorithm: Algorithm::BoundedLoad },
+    },
+    &VariantRow {
+        info: &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::Slots },
+    },
+    &VariantRow {
+        info: &variant::MOD_N.naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::ModN },
+    },
+    &VariantRow {
+        info: &variant::MOD_360.naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::Mod360 },
+    },
+    &VariantRow {
+        info: &variant::OFF_BY_RING.naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
+        preset: &[],
+        model: RingModel { algorithm: Algorithm::OffByRing },
+    },
+    &BY_POSITION,
+    &UNMIXED,
+    &VariantRow {
+        info: &variant::NEXT_POINTS.naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"]),
+        preset: &[(DISABLED_RULES_KEY, "distinct-nodes")],
+        model: RingModel { algorithm: Algorithm::Ring },
+    },
+];

@@ -12,7 +12,8 @@ use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Command, Items, Reply, Version, View, key_name};
 use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
-use super::{Node, Step, World, durable_store, has_load_bound, read_members};
+use super::query::{durable_store, has_load_bound, read_members};
+use super::{Node, Step, World};
 
 /// Returns the properties that `algorithm` satisfies or claims to.
 pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {

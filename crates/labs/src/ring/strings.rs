@@ -4,7 +4,7 @@ use faultscope_protocol::ring::{
     ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
 };
 
-use super::MemberStatus;
+use super::query::MemberStatus;
 
 include!(concat!(env!("OUT_DIR"), "/ring/ring.rs"));
 

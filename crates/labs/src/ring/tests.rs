@@ -15,7 +15,7 @@ use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
 
-use super::LAB;
+use super::{LAB, query};
 use crate::testing::oracle_seeds;
 
 pub(super) fn play(spec: &str, until_us: u64) -> Session {
@@ -146,7 +146,7 @@ fn oracle_violations(session: &Session) -> BTreeSet<&'static str> {
             is_due = false;
             let mut loads: BTreeMap<NodeId, u32> = BTreeMap::new();
             owners.iter().flatten().for_each(|&owner| *loads.entry(owner).or_default() += 1);
-            let mean_load = f64::from(keys) / super::read_members(view).len() as f64;
+            let mean_load = f64::from(keys) / query::read_members(view).len() as f64;
             let max_load = loads.into_values().max().map_or(0.0, f64::from);
             let is_bounded = matches!(params.algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed);
             if is_bounded && max_load > (mean_load * f64::from(params.bound_percent) / 100.0).ceil() {

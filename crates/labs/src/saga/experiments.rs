@@ -7,15 +7,14 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::schema::engine;
 use faultscope_sim::{Action, StepKind};
+use strings::{experiment, setting};
 
+use super::VARIANTS;
 use super::strings::setting as lab_setting;
-use super::variants;
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/saga/experiments.rs"));
 }
-
-use strings::{experiment, setting};
 
 const DELAY_US: u64 = 10_000;
 
@@ -39,7 +38,7 @@ fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
         measure: SampleUnit::Time,
         statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
         trial: Box::new(move |seed| {
-            let variant = variants::ALL.iter().find(|variant| variant.info().id == id);
+            let variant = VARIANTS.iter().find(|variant| variant.info().id == id);
             let Some(&variant) = variant else { return TrialSample::Discarded };
             let fixed_latency = format!("{DELAY_US}-{DELAY_US}");
             let overrides = [

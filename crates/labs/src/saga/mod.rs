@@ -1,22 +1,27 @@
 //! The saga lab: a trip is paid for and booked across several services without holding locks.
 //!
 //! Every variant runs [`faultscope_protocol::saga`] in one coordination style; each naive variant disables
-//! one rule. `state` totals the money across nodes for both the diagram and the monitors.
+//! one rule.
 
-mod diagram;
-mod diagram_history;
+mod assumptions;
 mod experiments;
-mod node_appearance;
+mod model;
 mod properties;
-mod state;
+mod query;
 mod strings;
 #[cfg(test)]
 mod tests;
-mod variants;
+mod view;
 
-use faultscope_framework::lab::Lab;
-use faultscope_protocol::saga::Saga;
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_protocol::saga::{CoordinationStyle, Saga};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::{ASSUMPTIONS, OUTBOX_ASSUMPTIONS};
+use self::model::SagaModel;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Saga>;
 type Node<'a> = TypedNode<'a, Saga>;
@@ -24,10 +29,64 @@ type Step<'a> = TypedStep<'a, Saga>;
 
 /// The saga lab.
 pub static LAB: Lab = Lab {
-    variants: variants::ALL,
+    variants: VARIANTS,
     experiments: &[&experiments::LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
     opening: "saga:orchestrated;r1;s1;clients=1;orders=1;rooms=1",
     ..strings::LAB
 };
+
+const CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends"];
+const TCC_CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends", "no-hold-left"];
+
+/// Lost responses cause duplicate requests.
+const DUPLICATE_REQUEST_RUN: &str = "saga:no-idempotence;r1;s10;@400000loss.285605";
+/// Variable latency lets a Cancel overtake its Try.
+const LATE_TRY_RUN: &str = "saga:suspended-try;r1;s1;@1100000latency.exponential.9409-106059";
+
+/// An event is lost while the airline is partitioned and is never resent.
+const LOST_EVENT_RUN: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
+
+/// All variants, the default first.
+static VARIANTS: &[&dyn Variant] = &[
+    &VariantRow {
+        info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: SagaModel { style: CoordinationStyle::Orchestrated },
+    },
+    &VariantRow {
+        info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
+        preset: &[],
+        model: SagaModel { style: CoordinationStyle::Choreographed },
+    },
+    &VariantRow {
+        info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS),
+        preset: &[],
+        model: SagaModel { style: CoordinationStyle::Tcc },
+    },
+    &VariantRow {
+        info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
+        preset: &[(setting::ROOMS.key, "3")],
+        model: SagaModel { style: CoordinationStyle::Outbox },
+    },
+    &VariantRow {
+        info: &variant::NO_IDEMPOTENCE.naive(
+            DUPLICATE_REQUEST_RUN,
+            ASSUMPTIONS,
+            &["money-conserved", "all-or-nothing"],
+        ),
+        preset: &[(DISABLED_RULES_KEY, "idempotence")],
+        model: SagaModel { style: CoordinationStyle::Orchestrated },
+    },
+    &VariantRow {
+        info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
+        preset: &[(DISABLED_RULES_KEY, "outbox")],
+        model: SagaModel { style: CoordinationStyle::Choreographed },
+    },
+    &VariantRow {
+        info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
+        preset: &[(DISABLED_RULES_KEY, "late-try")],
+        model: SagaModel { style: CoordinationStyle::Tcc },
+    },
+];

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_protocol::saga::{CoordinationStyle, Message, Note, Order, Params, Reply, State};
 use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
 
-use super::state::{self, MoneyBreakdown};
+use super::query::{self, MoneyBreakdown};
 use super::{Step, World};
 
 /// Returns the properties that apply to `style`.
@@ -59,12 +59,12 @@ fn money_conserved((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
 
 /// Checks that a finished order is applied at all services or none.
 fn all_or_nothing((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
-    let Some(order) = delivered_order(step).filter(|&order| !state::is_open(world, order)) else {
+    let Some(order) = delivered_order(step).filter(|&order| !query::is_open(world, order)) else {
         return Observation::NotApplicable;
     };
-    let total = state::services(world).count();
+    let total = query::services(world).count();
     let done =
-        state::services(world).filter(|(_, service)| service.state(order) == Some(State::Done)).count();
+        query::services(world).filter(|(_, service)| service.state(order) == Some(State::Done)).count();
     if done == 0 || done == total {
         return Observation::Held;
     }
@@ -78,8 +78,8 @@ fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Obser
         return Observation::NotApplicable;
     }
     let mut observation = Observation::NotApplicable;
-    for (node, service) in state::services(world) {
-        if let Some(&order) = service.holds.iter().find(|&&order| !state::is_open(world, order)) {
+    for (node, service) in query::services(world) {
+        if let Some(&order) = service.holds.iter().find(|&&order| !query::is_open(world, order)) {
             let amount = node.params().map_or(0, |params: &Params| params.amount(order, node.id).abs());
             let evidence =
                 [("order", order.to_string()), ("node", node.id.to_string()), ("amount", amount.to_string())];
@@ -102,9 +102,9 @@ struct OpenOrders {
 /// Checks that no order stays open past the timeout. Satisfied when an order ends and none is overdue.
 fn order_ends(monitor: &mut OpenOrders, world: World<'_>, step: Step<'_>) -> Observation {
     let before = monitor.open.len();
-    monitor.open.retain(|&(order, _)| state::is_open(world, order));
+    monitor.open.retain(|&(order, _)| query::is_open(world, order));
     let has_ended = monitor.open.len() < before;
-    for &order in state::order_service(world).iter().flat_map(|orders| orders.open.keys()) {
+    for &order in query::order_service(world).iter().flat_map(|orders| orders.open.keys()) {
         if !monitor.open.iter().any(|(tracked, _)| *tracked == order) {
             monitor.open.push((order, step.at_us));
         }
@@ -121,18 +121,18 @@ fn order_ends(monitor: &mut OpenOrders, world: World<'_>, step: Step<'_>) -> Obs
 /// steps of open orders.
 fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(id) = step.node.filter(|id| !id.is_client()) else { return Observation::NotApplicable };
-    let Some((_, service)) = state::services(world).find(|(node, _)| node.id == id) else {
+    let Some((_, service)) = query::services(world).find(|(node, _)| node.id == id) else {
         return Observation::NotApplicable;
     };
     let is_undone = |order| service.state(order) == Some(State::Undone);
     if let Some((_, order)) = observed.iter().find(|&&(node, order)| node == id && is_undone(order)) {
         return Observation::Witnessed(vec![("node", id.to_string()), ("order", order.to_string())]);
     }
-    observed.retain(|&(_, order)| state::is_open(world, order));
+    observed.retain(|&(_, order)| query::is_open(world, order));
     let is_read = matches!(step.reply(), Some(Reply::Balance(_)));
     let is_refusal = step.notes().any(|note| matches!(note, Note::Refused { .. }));
     if is_read || is_refusal {
-        let open = state::order_service(world).into_iter().flat_map(|orders| orders.open.keys());
+        let open = query::order_service(world).into_iter().flat_map(|orders| orders.open.keys());
         let unsettled = open.filter(|&&order| service.state(order) == Some(State::Done));
         observed.extend(unsettled.map(|&order| (id, order)));
     }
@@ -141,7 +141,7 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<
 
 /// Detects when an order is reported to its client as successful while it is still in progress.
 fn soft_state((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
-    let Some(orders) = state::order_service(world) else { return Observation::NotApplicable };
+    let Some(orders) = query::order_service(world) else { return Observation::NotApplicable };
     let is_acknowledged = |order: &&Order| {
         orders
             .last_outcomes

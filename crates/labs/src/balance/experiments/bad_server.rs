@@ -8,11 +8,10 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_protocol::balance::Message;
 use faultscope_sim::{Action, KeyedRandom, Run};
+use strings::{experiment, setting};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
-use super::{
-    at, command, crash, experiment, mean_with_reference, request_counts, set_load, setting, strings,
-};
+use super::{at, command, crash, mean_with_reference, request_counts, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 

@@ -8,10 +8,11 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::Note;
 use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
+use strings::{experiment, setting};
 
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
-use super::{at, command, crash, experiment, mean_with_reference, set_load, setting, strings};
+use super::{at, command, crash, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 

@@ -8,9 +8,10 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::Note;
 use faultscope_sim::{Action, KeyedRandom};
+use strings::{experiment, setting};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
-use super::{at, crash, experiment, mean_with_reference, set_load, setting, strings};
+use super::{at, crash, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 

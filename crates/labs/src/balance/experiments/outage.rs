@@ -8,9 +8,10 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{Note, Status};
 use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
+use strings::experiment;
 
 use super::products::{NGINX, run_from_preset};
-use super::{at, command, crash, experiment, mean_with_reference, set_load, strings};
+use super::{at, command, crash, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 
 /// Measures how long all requests fail while every server is healthy.

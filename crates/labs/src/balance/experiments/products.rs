@@ -8,8 +8,7 @@ use super::experiment::{
     BALANCE_BAD_SERVER, BALANCE_DETECTION, BALANCE_FAILOVER, BALANCE_NEWCOMER, BALANCE_OUTAGE,
 };
 use super::with_base_settings;
-use crate::balance::LAB;
-use crate::balance::variants::ROUND_ROBIN;
+use crate::balance::{LAB, ROUND_ROBIN};
 
 /// Builds a run spec with HAProxy's defaults: a connect-only check every two seconds and three consecutive
 /// failures.
@@ -185,7 +184,7 @@ mod tests {
     use faultscope_sim::MonitorStatus;
 
     use super::*;
-    use crate::balance::state::{active_balancer, available_count};
+    use crate::balance::query::{active_balancer, available_count};
 
     /// The measured behaviour appears within the first seconds of each run.
     #[test]

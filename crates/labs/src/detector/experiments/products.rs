@@ -18,10 +18,10 @@ use super::strings::{self, experiment, setting};
 use super::{
     SECOND_US, WARM_UP_US, crash_all, new_series, random_fault_time_us, time_until, with_base_settings,
 };
+use crate::detector::SWIM;
 use crate::detector::monitor::SCRAPE;
 use crate::detector::monitor::strings::setting as monitor_setting;
 use crate::detector::strings::setting as lab_setting;
-use crate::detector::variants::SWIM;
 
 /// Default serf: memberlist's LAN config. It does not report restarts.
 const SERF: ProductPreset = ProductPreset {

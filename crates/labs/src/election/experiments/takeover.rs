@@ -12,9 +12,8 @@ use faultscope_protocol::election::Note;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
 
 use super::strings::{self, experiment};
-use crate::election::Step;
 use crate::election::strings::setting as lab_setting;
-use crate::election::variants::ZNODE;
+use crate::election::{Step, ZNODE};
 
 /// Measures the time from the fault until another server is established as leader.
 pub(in crate::election) static TAKEOVER: Experiment =

@@ -7,8 +7,9 @@ use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, WorkQueueNode};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
 
+use super::query::queued_messages;
 use super::strings::setting;
-use super::{Step, World, queued_messages};
+use super::{Step, World};
 
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let uses_confirms = !settings.disabled_rules().any(|rule| rule == "confirm");

@@ -12,8 +12,7 @@ use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
 
 use super::strings::{self, experiment};
-use crate::raft::elections;
-use crate::raft::variants::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE};
+use crate::raft::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};
 
 /// Measures the time during which no write succeeds.
 pub(in crate::raft) static OUTAGE: Experiment = experiment::RAFT_ETCD.build(40, Vec::new, all_series);
@@ -124,7 +123,7 @@ fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (TrialSamp
     let mut run = trial_run(variant, &overrides, seed, actions);
     run.play_until(from_us, u64::MAX);
     let outage = first_outage(&mut run, from_us);
-    let terms = elections::leader((&run.head().world).into()).map_or(TrialSample::Discarded, |(_, term)| {
+    let terms = query::leader((&run.head().world).into()).map_or(TrialSample::Discarded, |(_, term)| {
         // n1 led term 1.
         TrialSample::Value(term.saturating_sub(1) as f64)
     });

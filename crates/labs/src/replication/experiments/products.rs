@@ -14,10 +14,9 @@ use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
 use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};
-use crate::replication::Step;
-use crate::replication::state::{self, as_server};
+use crate::replication::query::{self, as_server};
 use crate::replication::strings::setting as lab_setting;
-use crate::replication::variants::{NO_FENCING, QUORUM_ACK, SEMI_SYNC};
+use crate::replication::{NO_FENCING, QUORUM_ACK, SEMI_SYNC, Step};
 
 /// MariaDB with the default `rpl_semi_sync_master_timeout`.
 const MARIADB: ProductPreset = ProductPreset {
@@ -282,7 +281,7 @@ fn run_handover(seed: u64, product: &ProductPreset) -> Option<HandoverResult> {
             acknowledged.push(write);
         }
     });
-    let log = &as_server(state::primary((&run.head().world).into())?)?.log;
+    let log = &as_server(query::primary((&run.head().world).into())?)?.log;
     let lost = acknowledged.iter().filter(|write| !log.contains(**write)).count();
     let lasted_us = last_us?.saturating_sub(promoted_us?);
     has_stepped_down

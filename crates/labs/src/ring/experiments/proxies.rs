@@ -11,7 +11,8 @@ use faultscope_protocol::ring::placement::{Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 
 use super::strings::{self, experiment};
-use crate::ring::variants::{BY_POSITION, RING, RingModel, UNMIXED, product_scheme};
+use crate::ring::model::{RingModel, product_scheme};
+use crate::ring::{BY_POSITION, RING, UNMIXED};
 
 /// A typical HAProxy config without server IDs, from which the second server is removed.
 const HAPROXY: ProductPreset = ProductPreset {

@@ -3,7 +3,7 @@
 use faultscope_core::collections::sort_by_key;
 use faultscope_sim::{RunSpec, ScheduledAction};
 
-use super::super::{MAX_LOOKAHEAD_STEPS, OpenError, Session, validate_actions};
+use super::super::{INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, OpenError, Session, validate_actions};
 use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
 
 /// The maximum number of steps simulated per restored branch, to keep the page responsive.
@@ -78,7 +78,7 @@ impl Session {
             }
             let mut state = self.active.with_actions(actions);
             let last_us = state.run.actions().last().map_or(0, |last| last.time.at_us);
-            let until_us = self.variant.initial_duration_us().max(last_us.saturating_add(1_000_000));
+            let until_us = INITIAL_DURATION_US.max(last_us.saturating_add(1_000_000));
             state.play_ahead(self.variant, until_us, MAX_RESTORED_STEPS);
             state.seek_step(run.cursor.unwrap_or(0));
             let (id, parent) = (BranchId(self.tree.next_id), Some(self.tree.current));

@@ -1,0 +1,139 @@
+//! The typed trait for how a lab presents its simulation.
+
+use faultscope_core::{NodeId, Protocol, Uninhabited};
+use faultscope_sim::{History, TypedNode, TypedWorld};
+use serde_json::{Map, Value};
+
+use crate::lab::appearance::NodeAppearance;
+use crate::lab::control::Control;
+use crate::lab::diagram::{Diagram, MessageStyle};
+use crate::lab::i18n::Lang;
+use crate::lab::model::LabModel;
+use crate::lab::on_call_console::OnCallConsole;
+use crate::lab::schema::Settings;
+
+/// A function that returns a node's state as JSON fields. See [`LabView::STATE`].
+pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
+
+/// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file.
+pub struct Formatters<P: Protocol> {
+    pub(super) message: fn(&P::Message, bool) -> String,
+    pub(super) note: fn(&P::Note, Lang) -> String,
+    pub(super) command: fn(&P::Command, Lang) -> String,
+    pub(super) reply: fn(&P::Reply, Lang) -> String,
+}
+
+impl<P: Protocol> Formatters<P> {
+    /// Creates the formatters of messages, notes, commands and replies.
+    pub const fn new(
+        message: fn(&P::Message, bool) -> String,
+        note: fn(&P::Note, Lang) -> String,
+        command: fn(&P::Command, Lang) -> String,
+        reply: fn(&P::Reply, Lang) -> String,
+    ) -> Self {
+        Self { message, note, command, reply }
+    }
+}
+
+impl<P: Protocol<Command = Uninhabited, Reply = Uninhabited>> Formatters<P> {
+    /// Creates the formatters of a protocol that has no commands.
+    pub const fn without_commands(
+        message: fn(&P::Message, bool) -> String,
+        note: fn(&P::Note, Lang) -> String,
+    ) -> Self {
+        Self::new(message, note, |command, _| match *command {}, |reply, _| match *reply {})
+    }
+}
+
+/// The presentation of a [`LabModel`]: its diagram, node summaries, inspector fields and controls.
+///
+/// Nothing here affects a run or its verdicts.
+pub trait LabView: LabModel {
+    /// The history that the diagram needs beyond the current state, or `()` for none.
+    type History: History<Self::Machine>;
+
+    /// The descriptions of messages, notes, commands and replies.
+    const FORMATTERS: Formatters<Self::Machine>;
+
+    /// The function that returns a node's state for traces and the inspector, or its durable state, if any,
+    /// while it is down.
+    ///
+    /// The result must not contain floats or the keys `step`, `at_us`, `node`, `event` and `status`, and may
+    /// change only through the node's own steps.
+    const STATE: StateFn<Self::Machine>;
+    /// The function that labels an epoch of [`LabView::timeline_epoch`], such as `T3`.
+    const EPOCH_LABEL: fn(u64) -> String = |_| String::new();
+
+    /// Returns a part of [`LabView::STATE`] that includes the field `key`, if the node has it.
+    ///
+    /// Predicates call this after each of the node's steps. Override it if some fields are costly to build.
+    fn partial_state(&self, node: TypedNode<'_, Self::Machine>, key: &str) -> Map<String, Value> {
+        let _ = key;
+        (Self::STATE)(node)
+    }
+
+    /// Returns the on-call console, built from the data that one node has received, if the lab has one.
+    fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<OnCallConsole> {
+        let _ = (world, lang);
+        None
+    }
+
+    /// Returns a node's name, such as "Bank A", or an empty string if it is known only by its id. The name must
+    /// not change during a run, even while the node is down. A name that several nodes share, such as "Client",
+    /// is followed by the id in text.
+    fn node_name(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        lang: Lang,
+    ) -> String {
+        let _ = (world, node, lang);
+        String::new()
+    }
+
+    /// Returns a summary of a node's state.
+    fn appearance(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        node: TypedNode<'_, Self::Machine>,
+        lang: Lang,
+    ) -> NodeAppearance;
+
+    /// Draws every node and the lab's data with the [toolkit](crate::lab::diagram). The default is a circle of
+    /// discs.
+    fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {
+        let _ = (world, history);
+        diagram.peers();
+    }
+
+    /// Returns the presentation of a message that travels between the nodes `(from, to)`. The default is its
+    /// short description.
+    fn message_style(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        ends: (NodeId, NodeId),
+        message: &<Self::Machine as Protocol>::Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let _ = (world, ends, lang);
+        MessageStyle::labeled((Self::FORMATTERS.message)(message, false))
+    }
+
+    /// Returns the two to four direct controls. Their number and kinds must not change during a run.
+    fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
+        let _ = (world, settings);
+        Vec::new()
+    }
+
+    /// Returns the term, ballot or view that tints the timeline, or 0 before the first.
+    fn timeline_epoch(&self, world: TypedWorld<'_, Self::Machine>) -> u64 {
+        let _ = world;
+        0
+    }
+
+    /// Returns whether `step` may have changed [`LabView::timeline_epoch`]. Override it if that is expensive.
+    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
+        let _ = step;
+        true
+    }
+}

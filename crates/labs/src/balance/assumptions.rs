@@ -1,0 +1,184 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
+use faultscope_protocol::balance::Balance;
+use faultscope_sim::FaultKind;
+
+use super::model::{BalanceModel, MAX_LOAD};
+use super::strings::{self, command_name, setting};
+use super::{Node, properties};
+
+/// All crash-recovery faults are tolerated: requests may fail until a fault heals, but none goes unaccounted
+/// for.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::READS_ONLY, strings::ENOUGH],
+};
+
+/// The constraints on timeouts, followed by those that only correct variants assume.
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_CLIENT_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::CLIENT_TIMEOUT_US)
+                > (settings.number(setting::RETRIES) + 1) * settings.number(setting::SERVER_TIMEOUT_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SERVER_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::SERVER_TIMEOUT_US)
+                > response_time_us(settings, settings.number(setting::CLIENTS))
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_CONNECT_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::CONNECT_TIMEOUT_US) == 0
+                || settings.number(setting::CONNECT_TIMEOUT_US) > settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_TIMEOUT,
+        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_LEASE,
+        holds: |settings| {
+            settings.choice(setting::CHECKS) != setting::Checks::Registry
+                || settings.number(setting::LEASE_US) > 3 * settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::CHECKED,
+        holds: |settings| {
+            !matches!(settings.choice(setting::CHECKS), setting::Checks::None | setting::Checks::Passive)
+        },
+    },
+    SettingConstraint {
+        description: strings::ROOM_FOR_CLIENTS,
+        holds: |settings| {
+            settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
+                >= settings.number(setting::CLIENTS) * max_copies(settings)
+        },
+    },
+];
+const TIMEOUT_CONSTRAINT_COUNT: usize = 5;
+
+/// The multiple of its mean that an exponential service time exceeds once in three million requests.
+const EXPONENTIAL_TAIL: u64 = 15;
+
+const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
+    CommandConstraint {
+        command: command_name::RATE,
+        description: strings::MODERATE_RATE,
+        holds: |settings, uses| is_moderate_rate(settings, total(uses)),
+    },
+    CommandConstraint {
+        command: command_name::USERS,
+        description: strings::FEW_USERS,
+        holds: |settings, uses| {
+            let requests = total(uses).saturating_add(settings.number(setting::CLIENTS));
+            // Open-loop load (`rate`) may use half of a server's capacity, which doubles these requests' queue.
+            let requests = requests.max(first_server_share(settings, requests.saturating_mul(2)));
+            requests <= settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
+                && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+        },
+    },
+    CommandConstraint {
+        command: command_name::GET,
+        description: strings::FEW_SLOW_REQUESTS,
+        holds: |settings, uses| {
+            // Retries return to a server once all have been tried.
+            let attempts =
+                (settings.number(setting::RETRIES) + 1).div_ceil(settings.number(setting::SERVERS));
+            let slow = uses.iter().filter(|kind| **kind == "slow").count() as u64;
+            // Open-loop load (`rate`) may occupy the other half of the workers.
+            2 * slow * attempts * max_copies(settings) < settings.number(setting::WORKERS)
+        },
+    },
+    CommandConstraint {
+        command: command_name::GET,
+        description: strings::NO_SLOW_REQUEST_WITH_BREAKER,
+        holds: |settings, uses| {
+            settings.choice(setting::BREAKER) == setting::Breaker::None || !uses.contains(&"slow")
+        },
+    },
+];
+
+impl LabAssumptions for BalanceModel {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::settle_us(settings)
+    }
+
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        // The naive variants exist to show what happens without active checks or spare capacity.
+        if correctness == Correctness::Correct {
+            SETTING_CONSTRAINTS
+        } else {
+            &SETTING_CONSTRAINTS[..TIMEOUT_CONSTRAINT_COUNT]
+        }
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        COMMAND_CONSTRAINTS
+    }
+
+    /// Returns the lab's own faults: a server that hangs or fails, and the highest request rate within the
+    /// assumptions.
+    fn lab_faults(&self, node: Node<'_>, settings: &Settings) -> Vec<LabFault> {
+        match node.machine() {
+            Some(Balance::Server(_)) => ["answer.never", "answer.errors"]
+                .map(|command| LabFault::temporary(command, "answer.normally"))
+                .into(),
+            Some(Balance::Client(client)) if node.id == NodeId::client(1) && client.rate == 0 => {
+                let rate = (1..=MAX_LOAD).rev().find(|&rate| is_moderate_rate(settings, rate));
+                rate.map(|rate| LabFault::unrepaired(format!("rate.{rate}"))).into_iter().collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+}
+
+/// Returns the time in which one server answers `requests` simultaneous requests, including a round trip.
+fn response_time_us(settings: &Settings, requests: u64) -> u64 {
+    let tail =
+        if settings.choice(setting::TIMES) == setting::Times::Exponential { EXPONENTIAL_TAIL - 1 } else { 0 };
+    let rounds = requests.div_ceil(settings.number(setting::WORKERS)).max(1).saturating_add(tail);
+    rounds.saturating_mul(settings.number(setting::SERVICE_US)).saturating_add(settings.round_trip_us())
+}
+
+/// Returns the part of `load` that goes to the first server, which has the highest weight.
+fn first_server_share(settings: &Settings, load: u64) -> u64 {
+    let weight = settings.number(setting::FIRST_WEIGHT);
+    load.saturating_mul(weight) / (weight + settings.number(setting::SERVERS) - 1)
+}
+
+/// Returns whether `rate` requests per second leave room for the clients' own requests.
+fn is_moderate_rate(settings: &Settings, rate: u64) -> bool {
+    let workers = settings.number(setting::WORKERS);
+    // The number of workers that the rate keeps busy, in millionths (Little's law).
+    let busy_ppm = rate.saturating_mul(settings.number(setting::SERVICE_US));
+    let requests = busy_ppm.div_ceil(1_000_000) + settings.number(setting::CLIENTS);
+    let is_exponential = settings.choice(setting::TIMES) == setting::Times::Exponential;
+    let burst = if is_exponential { EXPONENTIAL_TAIL } else { 0 };
+    rate == 0
+        || busy_ppm <= workers * 1_000_000
+            && first_server_share(settings, busy_ppm) <= workers * 500_000
+            && requests + burst <= workers + settings.number(setting::QUEUE)
+            && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+}
+
+/// Returns the most copies of one attempt that can reach a server. The network may duplicate it on both hops.
+fn max_copies(settings: &Settings) -> u64 {
+    if settings.number(engine::DUPLICATE_PPM) > 0 { 4 } else { 1 }
+}
+
+/// Adds up numeric command arguments.
+fn total(arguments: &[&str]) -> u64 {
+    arguments.iter().filter_map(|count| count.parse().ok()).fold(0, u64::saturating_add)
+}

@@ -1,0 +1,49 @@
+//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::balance::{Backend, Balance, Balancer, HealthChecking, Job, Params, PendingRequest};
+
+use super::{World, strings};
+
+/// Returns the number of servers that may receive requests.
+pub(super) fn available_count(balancer: &Balancer) -> u64 {
+    balancer.backends.iter().filter(|backend| backend.is_available()).count() as u64
+}
+
+/// Returns the running balancer that holds the virtual address, if any.
+pub(super) fn active_balancer(world: World<'_>) -> Option<(NodeId, &Balancer)> {
+    let balancers = world.servers().filter_map(|node| match node.machine()? {
+        Balance::Balancer(balancer) => Some((node.id, balancer)),
+        _ => None,
+    });
+    balancers.into_iter().find(|(_, balancer)| balancer.is_active)
+}
+
+/// Returns the active balancer's view of a server.
+pub(super) fn backend(world: World<'_>, server: NodeId) -> Option<&Backend> {
+    active_balancer(world)?.1.backends.iter().find(|backend| backend.id == server)
+}
+
+/// Returns the reason why a server is out of rotation, if it is.
+pub(super) fn exclusion(backend: &Backend, params: &Params) -> Option<LocalizedText> {
+    match backend {
+        Backend { is_ejected: true, .. } => Some(strings::EJECTED),
+        Backend { is_up: true, .. } => None,
+        _ if params.checks == HealthChecking::Registry => Some(strings::NOT_LISTED),
+        _ => Some(strings::MARKED_DOWN),
+    }
+}
+
+/// Returns the request with this number, if `balancer` is still waiting for its response.
+pub(super) fn pending_request(world: World<'_>, balancer: NodeId, number: u64) -> Option<&PendingRequest> {
+    match world.node(balancer)?.machine()? {
+        Balance::Balancer(balancer) => balancer.calls.get(&number),
+        _ => None,
+    }
+}
+
+/// Returns whether a server's work on a request is wasted, because the balancer no longer waits for it.
+pub(super) fn is_abandoned(world: World<'_>, job: &Job) -> bool {
+    pending_request(world, job.from, job.number).is_none()
+}

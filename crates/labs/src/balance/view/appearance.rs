@@ -1,0 +1,57 @@
+//! The summary of each node for the space-time diagram, the inspector and screen readers.
+
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::balance::{Balancer, Server};
+
+use crate::balance::{Node, World, query, strings};
+
+/// Returns an appearance whose remark may contain a count.
+pub(super) fn counted(remark: LocalizedText, count: u64, severity: Severity, lang: Lang) -> NodeAppearance {
+    NodeAppearance {
+        remark: remark.fill(lang, &[("count", &count.to_string())]),
+        severity,
+        ..NodeAppearance::default()
+    }
+}
+
+pub(super) fn balancer_appearance(balancer: &Balancer, lang: Lang) -> NodeAppearance {
+    if !balancer.is_active {
+        return NodeAppearance { remark: strings::STANDBY.get(lang).to_owned(), ..NodeAppearance::default() };
+    }
+    if balancer.breaker.is_open {
+        return NodeAppearance {
+            outline: Outline::Thick,
+            ..counted(strings::BREAKER_OPEN, 0, Severity::Danger, lang)
+        };
+    }
+    let (up, total) = (query::available_count(balancer), balancer.backends.len() as u64);
+    let remark = strings::AVAILABLE.fill(lang, &[("up", &up.to_string()), ("all", &total.to_string())]);
+    let severity = match up {
+        0 => Severity::Danger,
+        _ if up < total => Severity::Warn,
+        _ => Severity::Normal,
+    };
+    NodeAppearance { outline: Outline::Thick, remark, severity, ..NodeAppearance::default() }
+}
+
+pub(super) fn server_appearance(
+    world: World<'_>,
+    node: Node<'_>,
+    server: &Server,
+    lang: Lang,
+) -> NodeAppearance {
+    let backend = query::backend(world, node.id).zip(node.params());
+    let exclusion = backend.and_then(|(backend, params)| query::exclusion(backend, params));
+    let jobs = server.working.iter().chain(&server.queue);
+    let abandoned = jobs.filter(|job| query::is_abandoned(world, job)).count();
+    let (remark, count, severity) = match exclusion {
+        _ if server.hangs => (strings::HUNG, 0, Severity::Danger),
+        _ if server.fails => (strings::RETURNS_ERRORS, 0, Severity::Danger),
+        Some(reason) => (reason, 0, Severity::Warn),
+        None if abandoned > 0 => (strings::ABANDONED, abandoned, Severity::Danger),
+        None => (strings::WAITING, server.queue.len(), Severity::Normal),
+    };
+    let outline = if exclusion.is_some() { Outline::Tentative } else { Outline::Plain };
+    NodeAppearance { outline, ..counted(remark, count as u64, severity, lang) }
+}

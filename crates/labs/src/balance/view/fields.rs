@@ -1,0 +1,81 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, Server};
+use serde_json::{Map, Value, json};
+
+use crate::balance::Node;
+use crate::balance::query::available_count;
+
+/// Returns a node's state as JSON fields.
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(Balance::Balancer(balancer)) if node.params().is_some_and(|params| params.breaker.is_some()) => {
+            let breaker = if balancer.breaker.is_open { "open" } else { "closed" };
+            merge_fields([balancer_state(balancer), json!({ "breaker": breaker })]).into()
+        }
+        Some(Balance::Balancer(balancer)) => balancer_state(balancer),
+        Some(Balance::Server(server)) => server_state(server),
+        Some(Balance::Registry(registry)) => json!({ "servers": registry.servers }),
+        Some(Balance::Client(client)) => client_state(client),
+        None => json!({}),
+    };
+    merge_fields([json!({ "role": role_name(node) }), value])
+}
+
+fn role_name(node: Node<'_>) -> &'static str {
+    match node.role() {
+        _ if node.id.is_client() => "client",
+        BALANCER => "balancer",
+        REGISTRY => "registry",
+        _ => "server",
+    }
+}
+
+fn balancer_state(balancer: &Balancer) -> Value {
+    let by_server = |metric: fn(&Balancer, &Backend) -> u64| -> Map<String, Value> {
+        balancer
+            .backends
+            .iter()
+            .map(|backend| (backend.id.to_string(), json!(metric(balancer, backend))))
+            .collect()
+    };
+    let unavailable = balancer.backends.iter().filter(|backend| !backend.is_available());
+    json!({
+        "active": balancer.is_active,
+        "up": available_count(balancer),
+        "out": unavailable.map(|backend| backend.id).collect::<Vec<_>>(),
+        "open": by_server(|_, backend| u64::from(backend.open)),
+        "share": by_server(share_percent),
+        "warmth": by_server(|_, backend| u64::from(backend.slow_start_tenths)),
+        "retries": balancer.calls.values().filter(|call| call.servers.len() > 1).count() as u64,
+        "last": balancer.backends.get(usize::from(balancer.last_picked)).map(|backend| backend.id),
+        "row": balancer.consecutive_picks,
+        "reads": balancer.reads,
+    })
+}
+
+fn server_state(server: &Server) -> Value {
+    json!({
+        "working": server.working.len() as u64,
+        "queue": server.queue.len() as u64,
+        "fails": server.fails || server.hangs,
+    })
+}
+
+fn client_state(client: &Client) -> Value {
+    json!({
+        "ok": client.ok,
+        "failed": client.failed,
+        "open": client.open.len() as u64,
+        "users": client.users,
+        "rate": client.rate,
+        "address": client.address,
+    })
+}
+
+/// Returns the percentage of all requests that were forwarded to `backend`.
+fn share_percent(balancer: &Balancer, backend: &Backend) -> u64 {
+    let total: u64 = balancer.backends.iter().map(|backend| backend.total_requests).sum();
+    (backend.total_requests * 100 + total / 2).checked_div(total).unwrap_or(0)
+}

@@ -1,0 +1,150 @@
+//! The history that the diagram needs: throughput and latency over time, recent picks, and retries.
+
+use faultscope_core::NodeId;
+use faultscope_protocol::balance::{Balance, Message, Note, Status};
+use faultscope_sim::{History, StepKind};
+
+use crate::balance::{Step, World};
+
+/// The length of one interval of the charts, in microseconds.
+const INTERVAL_US: u64 = 100_000;
+/// The number of intervals that each point of the charts averages.
+const AVERAGED_INTERVALS: u64 = 5;
+/// The longest time that the charts show, in microseconds.
+pub(super) const MAX_SPAN_US: u64 = 13_000_000;
+/// The maximum number of latency samples started per client timeout period.
+const MAX_TIMED: u64 = 64;
+/// The time over which a server's share of requests is measured, in intervals.
+const SHARE_INTERVALS: u32 = 10;
+const MIN_PICKS: usize = 6;
+const MAX_PICKS: usize = 240;
+const MAX_RETRIES: usize = 128;
+const MAX_FAULTS: usize = 8;
+
+/// The clients' and balancers' activity in one interval.
+#[derive(Clone, Copy, Default)]
+struct IntervalCounts {
+    index: u64,
+    requests: u32,
+    successes: u32,
+    retries: u32,
+    /// The number of latency samples that completed, including those of failed requests.
+    timed: u32,
+    latency_sum_us: u64,
+}
+
+/// The series of the charts, as `(time in microseconds, value)`.
+#[derive(Default)]
+pub(in crate::balance) struct TrafficSeries {
+    pub(in crate::balance) requests_per_s: Vec<(u64, u64)>,
+    pub(in crate::balance) successes_per_s: Vec<(u64, u64)>,
+    pub(super) retries_per_s: Vec<(u64, u64)>,
+    pub(in crate::balance) latency_ms: Vec<(u64, u64)>,
+}
+
+/// The recent traffic. Each list is ordered oldest first.
+#[derive(Clone, Default)]
+pub(in crate::balance) struct BalanceHistory {
+    /// The intervals with any activity.
+    intervals: Vec<IntervalCounts>,
+    /// The outstanding requests sampled for latency, as `(client, number, time sent in microseconds)`.
+    timed: Vec<(NodeId, u64, u64)>,
+    /// The earliest time at which the next latency sample may start, in microseconds.
+    next_timed_us: u64,
+    /// The servers that received the latest requests, each with the low bits of its interval index.
+    picks: Vec<(u32, NodeId)>,
+    /// The latest retries, as the balancer and its request number.
+    retries: Vec<(NodeId, u64)>,
+    /// The latest crashes and restarts, as `(time in microseconds, node, is a crash)`.
+    pub(super) faults: Vec<(u64, NodeId, bool)>,
+}
+
+fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
+    items.push(item);
+    if items.len() > limit {
+        items.remove(0);
+    }
+}
+
+impl BalanceHistory {
+    /// Returns the percentage of recent requests that went to `server`, or `None` if there are too few samples.
+    pub(in crate::balance) fn share_percent(&self, server: NodeId) -> Option<usize> {
+        let (count, total) =
+            (self.picks.iter().filter(|(_, pick)| *pick == server).count(), self.picks.len());
+        (total >= MIN_PICKS).then(|| (100 * count + total / 2) / total)
+    }
+
+    /// Returns whether a balancer's request is a recent retry.
+    pub(super) fn is_retry(&self, balancer: NodeId, number: u64) -> bool {
+        self.retries.contains(&(balancer, number))
+    }
+
+    /// Returns moving averages at the end of each interval that has ended by `now_us`.
+    pub(in crate::balance) fn traffic(&self, now_us: u64) -> TrafficSeries {
+        let mut traffic = TrafficSeries::default();
+        for end in now_us.saturating_sub(MAX_SPAN_US) / INTERVAL_US + 1..=now_us / INTERVAL_US {
+            let start = end.saturating_sub(AVERAGED_INTERVALS);
+            let first = self.intervals.partition_point(|interval| interval.index < start);
+            let window = self.intervals.iter().skip(first).take_while(|interval| interval.index < end);
+            let sum = |value: fn(&IntervalCounts) -> u64| window.clone().map(value).sum::<u64>();
+            let at_us = end * INTERVAL_US;
+            let rate = |count: u64| (at_us, count * (1_000_000 / INTERVAL_US) / (end - start));
+            traffic.requests_per_s.push(rate(sum(|it| it.requests.into())));
+            traffic.successes_per_s.push(rate(sum(|it| it.successes.into())));
+            traffic.retries_per_s.push(rate(sum(|it| it.retries.into())));
+            let latency_us = sum(|it| it.latency_sum_us).checked_div(sum(|it| it.timed.into()));
+            traffic.latency_ms.extend(latency_us.map(|latency_us| (at_us, latency_us / 1_000)));
+        }
+        traffic
+    }
+
+    fn update_interval(&mut self, at_us: u64, update: &dyn Fn(&mut IntervalCounts)) {
+        let index = at_us / INTERVAL_US;
+        if self.intervals.last().is_none_or(|last| last.index != index) {
+            let limit = (MAX_SPAN_US / INTERVAL_US + AVERAGED_INTERVALS + 1) as usize;
+            push_bounded(&mut self.intervals, IntervalCounts { index, ..IntervalCounts::default() }, limit);
+        }
+        self.intervals.last_mut().into_iter().for_each(update);
+    }
+}
+
+impl History<Balance> for BalanceHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let (Some(id), at_us) = (step.node, step.at_us) else { return };
+        if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
+            push_bounded(&mut self.faults, (at_us, id, step.kind == StepKind::Crash), MAX_FAULTS);
+        }
+        for sent in step.sent() {
+            let Message::Request { number, .. } = *sent.body else { continue };
+            if id.is_client() {
+                self.update_interval(at_us, &|interval| interval.requests += 1);
+                if at_us >= self.next_timed_us {
+                    // No request outlives the client timeout, so at this spacing none is evicted unfinished.
+                    let spacing_us = world.params().map_or(0, |params| params.client_timeout_us / MAX_TIMED);
+                    self.next_timed_us = at_us.saturating_add(spacing_us);
+                    push_bounded(&mut self.timed, (id, number, at_us), MAX_TIMED as usize + 1);
+                }
+                continue;
+            }
+            let index = (at_us / INTERVAL_US) as u32;
+            let expired =
+                self.picks.iter().take_while(|(picked, _)| index.wrapping_sub(*picked) > SHARE_INTERVALS);
+            self.picks.drain(..expired.count());
+            push_bounded(&mut self.picks, (index, sent.to), MAX_PICKS);
+            if step.notes().any(|note| matches!(note, Note::Retried { .. })) {
+                self.update_interval(at_us, &|interval| interval.retries += 1);
+                push_bounded(&mut self.retries, (id, number), MAX_RETRIES);
+            }
+        }
+        for note in step.notes() {
+            let Note::Ended { number, status } = *note else { continue };
+            let index = self.timed.iter().position(|&(client, timed, _)| (client, timed) == (id, number));
+            let latency_us = index.map(|index| at_us.saturating_sub(self.timed.remove(index).2));
+            self.update_interval(at_us, &|interval| {
+                interval.successes += u32::from(status == Status::Ok);
+                interval.timed += u32::from(latency_us.is_some());
+                interval.latency_sum_us += latency_us.unwrap_or(0);
+            });
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! An experiment comparing the simulated cost of a commit with the published formulas.
+
+pub(super) mod costs;
+
+use faultscope_framework::lab::experiment::{
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::Settings;
+use strings::{experiment, setting};
+
+use self::costs::{CostLine, FAULTS_MAX, PARTICIPANTS_MAX, costs};
+
+mod strings {
+    include!(concat!(env!("OUT_DIR"), "/commit/experiments.rs"));
+}
+
+/// Reproduces the cost tables of Gray and Lamport and of textbooks.
+pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
+    2,
+    || {
+        vec![
+            setting::PARTICIPANTS.number(2..=u64::from(PARTICIPANTS_MAX), 5),
+            setting::FAULTS.number(0..=u64::from(FAULTS_MAX), 1),
+        ]
+    },
+    build_series,
+);
+
+fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let (participants, faults) = (settings.number(setting::PARTICIPANTS), settings.number(setting::FAULTS));
+    let out_of_range = strings::DO_NOT_FIT;
+    let table = costs(participants, faults).map_err(|_| out_of_range)?;
+    let series = |(index, cost): (usize, CostLine)| TrialSeries {
+        name: format!("{}, {}: {}", cost.protocol, cost.accounting, cost.measure),
+        measure: SampleUnit::Count,
+        statistics: vec![ReportedStatistic {
+            statistic: Statistic::Mean,
+            reference: Some(ReferenceValue {
+                value: cost.formula as f64,
+                source: LocalizedText::new(cost.formula_text, cost.formula_text),
+            }),
+        }],
+        trial: Box::new(move |_| {
+            let counted = costs(participants, faults).ok().and_then(|lines| Some(lines.get(index)?.counted));
+            counted.map_or(TrialSample::Discarded, |counted| TrialSample::Value(counted as f64))
+        }),
+    };
+    Ok(table.into_iter().enumerate().map(series).collect())
+}

@@ -1,0 +1,179 @@
+//! A bank: the account that a transfer uses, its lock and pending change, and the bank's vote or decision.
+
+use faultscope_framework::lab::appearance::Outline;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::commit::{Commit, Decision};
+use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
+
+use super::MONEY;
+use super::history::Transfer;
+use crate::commit::Node;
+use crate::commit::query::{self, TransactionStatus};
+use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
+
+/// The smallest balance that fills the stack of coins, in dollars.
+const FULL_STACK: i64 = 150;
+
+/// Draws a bank. If `names_account` is set, the balance is labelled with its account number.
+pub(super) fn draw(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    node: Node<'_>,
+    transfer: Option<&Transfer>,
+    names_account: bool,
+) {
+    let lang = diagram.lang();
+    let part = transfer.and_then(|transfer| transfer.part(node.id));
+    let transfer = transfer.filter(|_| part.is_some());
+    let (account, amount) = part.map_or((1, 0), |part| (part.account, part.amount));
+    let status = transfer.and_then(|transfer| transfer_status(node, transfer));
+    let is_aborted =
+        matches!(status, Some(TransactionStatus::Aborted | TransactionStatus::AbortedUnilaterally));
+    let is_wrong = transfer.is_some_and(|transfer| {
+        transfer.has_decision(Decision::Commit) && (is_aborted || !transfer.yes_votes.contains_key(&node.id))
+    });
+    let is_blocked = status == Some(TransactionStatus::Blocked);
+
+    let mut style = NodeStyle { outline: Outline::Plain, ..diagram.node_style(node.id, NodeShape::Bank) };
+    let (long, short) = status_labels(node, transfer, status);
+    let fits = font::BODY.width_of(long.get(lang)) <= rect.width - 4.0;
+    style.status = if fits { long } else { short }.get(lang).to_owned();
+    (style.tint, style.status_tint) = match status {
+        _ if is_wrong => (Tint::Danger, Tint::Danger),
+        _ if is_blocked => (Tint::Warn, Tint::Warn),
+        _ if long == strings::WILL_VOTE_NO => (Tint::Neutral, Tint::Warn),
+        Some(TransactionStatus::Committed) => (Tint::Neutral, Tint::Ok),
+        _ => (Tint::Neutral, Tint::Neutral),
+    };
+    if rect.width < 64.0 {
+        style.name = bank_letter(node.id);
+    }
+    let mut inside = diagram.node(node.id, rect, &style);
+
+    let balance = query::durable_balance(node, account);
+    let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
+    let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
+    let is_locked =
+        node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.locks.contains_key(&account));
+    let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
+    let mut widgets = diagram.widgets(node.id);
+    let has_coins = inside.width >= 66.0 && inside.height >= 44.0;
+    if has_coins {
+        let column = inside.take_left((0.36 * inside.width).min(70.0));
+        let stack = column.centered(56.0, column.height - 4.0);
+        let full = FULL_STACK.max(balance + amount.max(0));
+        widgets.coins(
+            stack,
+            balance.unsigned_abs(),
+            if is_pending { amount } else { 0 },
+            full.unsigned_abs(),
+        );
+        if is_locked {
+            let radius = (0.25 * stack.width).clamp(9.0, 14.0);
+            let at = stack.at(1.0, 1.0) - Point::new(0.6 * radius, radius);
+            let (fill, ink) =
+                if is_blocked { (lock_color, ColorToken::Sheet) } else { (ColorToken::Sheet, lock_color) };
+            widgets.pen().circle(at, radius, Style::fill(fill).with_stroke(lock_color, 1.5));
+            widgets.icon(Rect::from_center(at, 1.4 * radius, 1.4 * radius), Icon::Lock, ink);
+        }
+        inside.take_left((0.1 * inside.width).min(12.0));
+    }
+
+    let mut text = inside.centered(inside.width, if names_account { 104.0 } else { 88.0 });
+    let anchor = if has_coins { Anchor::Start } else { Anchor::Middle };
+    let small = font::BODY.anchored(anchor);
+    if names_account && text.height >= 70.0 {
+        let number = account.to_string();
+        let label = strings::ACCOUNT.fill(lang, &[("account", &number)]);
+        widgets.first_fitting(
+            text.take_top(16.0),
+            &[&label, &format!("#{number}")],
+            small,
+            ColorToken::Quiet,
+        );
+    }
+    let color = if is_wrong { ColorToken::Danger } else { ColorToken::Ink };
+    let width = text.width;
+    let fitted =
+        |label: String| if font::CAPTION.width_of(&label) > width { label.replace('$', "") } else { label };
+    widgets.value(
+        text.take_top((0.45 * text.height).max(14.0)),
+        &fitted(dollars(balance)),
+        30.0,
+        anchor,
+        color,
+    );
+    let mut row = text.take_top(Chip::HEIGHT.min(text.height - if has_coins { 0.0 } else { 10.0 }));
+    if is_pending || is_wrong {
+        let chip = Chip::new(fitted(signed_dollars(amount)), MONEY).with_state(if is_wrong {
+            ChipState::Lost
+        } else {
+            ChipState::Pending
+        });
+        widgets.chip(if has_coins { row.take_left(chip.width()) } else { row.take_left(width) }, &chip);
+        let note = if is_wrong { strings::NOT_APPLIED } else { strings::PENDING };
+        row.take_left(5.0);
+        if widgets.first_fitting(row, &[note.get(lang)], small, ColorToken::InkSoft) == 0.0 && is_wrong {
+            widgets.first_fitting(text.take_top(22.0), &[note.get(lang)], small, ColorToken::Danger);
+        }
+    } else if let (Some(TransactionStatus::Committed), Some(&before)) =
+        (status, transfer.and_then(|transfer| transfer.yes_votes.get(&node.id)))
+    {
+        let was = strings::WAS.fill(lang, &[("amount", &dollars(before))]);
+        widgets.first_fitting(row, &[&was, &signed_dollars(amount)], small, ColorToken::InkSoft);
+    }
+    if is_locked && has_coins {
+        widgets.first_fitting(text, &[strings::LOCKED.get(lang)], small, lock_color);
+    } else if is_locked {
+        widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
+    }
+}
+
+/// Returns the bank's status in a transfer, using the history if the bank has discarded the transaction.
+fn transfer_status(node: Node<'_>, transfer: &Transfer) -> Option<TransactionStatus> {
+    query::bank_status(node, transfer.id).or(match transfer.decisions.get(&node.id) {
+        Some(Decision::Commit) => Some(TransactionStatus::Committed),
+        Some(Decision::Abort) => Some(TransactionStatus::Aborted),
+        None => None,
+    })
+}
+
+/// Returns whether the bank has accepted the transfer's changes, rather than rejecting them outright.
+fn holds_changes(node: Node<'_>, transfer: &Transfer) -> bool {
+    let txn = node.machine().and_then(|machine| machine.as_participant()?.transactions.get(&transfer.id));
+    transfer.yes_votes.contains_key(&node.id) || txn.is_none_or(|txn| !txn.changes.is_empty())
+}
+
+/// Returns a long and a short label for the bank's status.
+fn status_labels(
+    node: Node<'_>,
+    transfer: Option<&Transfer>,
+    status: Option<TransactionStatus>,
+) -> (LocalizedText, LocalizedText) {
+    let bank = node.machine().and_then(Commit::as_participant);
+    let will_refuse = bank.is_some_and(|bank| bank.refuse_next);
+    let is_backup = transfer.is_some_and(|transfer| transfer.backups.contains(&node.id));
+    let voted_no = transfer.is_some_and(|transfer| transfer.no_votes.contains(&node.id));
+    let same = |text| (text, text);
+    match status {
+        None | Some(TransactionStatus::Committed | TransactionStatus::Aborted) if will_refuse => {
+            same(strings::WILL_VOTE_NO)
+        }
+        None if transfer.is_some_and(Transfer::lacks_vote) => same(strings::NEVER_VOTED),
+        None if bank.is_some_and(|bank| !bank.locks.is_empty()) => (strings::OTHER_TRANSFER, strings::BUSY),
+        None => same(strings::IDLE),
+        Some(TransactionStatus::Committed) if is_backup => (strings::BACKUP_COMMITTED, strings::COMMITTED),
+        Some(TransactionStatus::Committed) => same(strings::COMMITTED),
+        Some(TransactionStatus::Aborted) if is_backup => (strings::BACKUP_ABORTED, strings::ABORTED),
+        Some(TransactionStatus::Aborted) if voted_no => (strings::VOTED_NO_ABORTED, strings::VOTED_NO),
+        Some(TransactionStatus::Aborted) => same(strings::ABORTED),
+        Some(TransactionStatus::AbortedUnilaterally) => (strings::ABORTED_AFTER_YES, strings::ABORTED),
+        Some(_) if is_backup => (strings::BACKUP_COORDINATOR, strings::BACKUP),
+        Some(TransactionStatus::Prepared) => (strings::PREPARED_VOTED_YES, strings::PREPARED),
+        Some(TransactionStatus::PreCommitted) => same(strings::PRE_COMMITTED),
+        Some(TransactionStatus::Blocked) => (strings::VOTED_YES_BLOCKED, strings::BLOCKED),
+        Some(TransactionStatus::Working) => same(strings::WORKING),
+        Some(_) => (strings::WRITING_TO_DISK, strings::WRITING),
+    }
+}

@@ -1,0 +1,232 @@
+//! The box of a coordinator or acceptor: the votes that it holds and its decision.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, sort};
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Vote as TallyVote, VoteState, WidgetPainter, font,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::commit::{
+    ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
+};
+use faultscope_scene::{ColorToken, Icon, Rect};
+
+use super::history::Transfer;
+use crate::commit::Node;
+use crate::commit::query::{self, EntryKind};
+use crate::commit::strings::{self, bank_letter};
+
+pub(super) fn draw(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    node: Node<'_>,
+    transfer: Option<&Transfer>,
+    banks: &[Node<'_>],
+) {
+    let lang = diagram.lang();
+    let mut voters: Vec<NodeId> = match transfer {
+        Some(transfer) => transfer.parts.iter().map(|part| part.participant).collect(),
+        None => banks.iter().map(|bank| bank.id).collect(),
+    };
+    sort(&mut voters);
+    let votes = transfer.map(|transfer| known_votes(node, transfer)).unwrap_or_default();
+    let tally: Vec<TallyVote> = voters
+        .iter()
+        .map(|&bank| {
+            let state = match votes.get(&bank) {
+                Some(Vote::Yes) => VoteState::Yes,
+                Some(Vote::No) => VoteState::No,
+                None => VoteState::Missing,
+            };
+            // A renamed bank no longer shows its letter.
+            let label =
+                if diagram.custom_name(bank).is_some() { bank.to_string() } else { bank_letter(bank) };
+            TallyVote { label, state, tint: Tint::Ok }
+        })
+        .collect();
+    let summary = summarize_votes(node, transfer, &tally, lang);
+    let (decision, storage) = decision(node, transfer, lang);
+    let has_decision = decision.state != ChipState::Absent || node.role() != ACCEPTOR;
+
+    let status = match transfer {
+        // The box has space only for a header, so show the vote count there.
+        Some(_) if rect.height < 46.0 => Some(format!("{}/{}", votes.len(), voters.len())),
+        _ => transfer.and_then(|transfer| status(node, transfer.id, lang)),
+    };
+    let style =
+        NodeStyle { status: status.unwrap_or_default(), ..diagram.node_style(node.id, NodeShape::Box) };
+    let mut inside = diagram.node(node.id, rect, &style);
+    let mut widgets = diagram.widgets(node.id);
+    if inside.width >= 200.0 && inside.height >= 44.0 {
+        let mut captions = inside.take_bottom((0.3 * inside.height).clamp(15.0, 22.0));
+        let mut row = inside.centered(inside.width, 36.0);
+        let width = (0.42 * row.width).max(92.0);
+        let slot = row.take_right(width).inset(0.0, 1.0);
+        let used = widgets.tally(Rect { width: row.width - 16.0, ..row }, &tally, tally.len());
+        row.take_left(used + 4.0);
+        let color = if decision.state == ChipState::Absent { ColorToken::Link } else { ColorToken::Ink };
+        widgets.arrow(row.at(0.0, 0.5), row.inset(4.0, 0.0).at(1.0, 0.5), color);
+        draw_decision(&mut widgets, slot, &decision);
+        let mut caption = captions.take_right(width);
+        if let Some(text) = storage.map(|text| text.get(lang)) {
+            let color =
+                if decision.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
+            if text == strings::ON_DISK.get(lang) {
+                caption = caption.centered(font::BODY.width_of(text) + 18.0, caption.height);
+                widgets.icon(caption.take_left(15.0), Icon::Cylinder, color);
+            }
+            widgets.text(caption, text, font::BODY.middle(), color);
+        }
+        widgets.first_fitting(captions, &[&summary.0, &summary.1], font::BODY, ColorToken::InkSoft);
+        return;
+    }
+    if inside.height >= 40.0 {
+        let slot = inside.take_bottom((0.4 * inside.height).min(26.0));
+        inside.take_bottom(4.0);
+        if has_decision {
+            draw_decision(&mut widgets, slot, &decision);
+        } else {
+            widgets.first_fitting(slot, &[&summary.0, &summary.1], font::BODY, ColorToken::InkSoft);
+        }
+    }
+    if inside.height >= 10.0 {
+        widgets.tally(inside.centered(inside.width, 32.0), &tally, tally.len());
+    }
+}
+
+/// Draws the decision as a chip with a heavier label.
+fn draw_decision(widgets: &mut WidgetPainter<'_>, rect: Rect, decision: &Chip) {
+    if decision.state == ChipState::Absent || rect.height < 20.0 || decision.state == ChipState::Lost {
+        return widgets.chip(rect, decision);
+    }
+    widgets.chip(rect, &Chip { label: String::new(), ..decision.clone() });
+    widgets.text(rect, &decision.label, font::TITLE.middle(), ColorToken::Ink);
+}
+
+/// Returns what the node is doing for a transaction, apart from collecting votes.
+fn status(node: Node<'_>, transaction: TransactionId, lang: Lang) -> Option<String> {
+    let txn = node.machine()?.as_coordinator()?.transactions.get(&transaction)?;
+    let text = match txn.phase {
+        _ if node.role() == ACCEPTOR => strings::LEADER,
+        Phase::Committing | Phase::PreCommitting if !txn.acks.is_empty() => strings::ACKS,
+        Phase::Ended => strings::DONE,
+        Phase::Recovering => strings::RECOVERING,
+        _ => return None,
+    };
+    Some(text.fill(lang, &[("acked", &txn.acks.len().to_string()), ("all", &txn.votes.len().to_string())]))
+}
+
+/// Returns the votes in the node's memory or, if it is down, those that its disk implies.
+fn known_votes(node: Node<'_>, transfer: &Transfer) -> VecMap<NodeId, Vote> {
+    let mut votes = VecMap::new();
+    match (node.machine(), node.durable()) {
+        (Some(Commit::Coordinator(coordinator)), _) => {
+            if let Some(slot) = coordinator.slots.get(&transfer.id) {
+                votes.extend(slot.waiting.iter().map(|(&bank, &vote)| (bank, vote)));
+                votes.extend(slot.accepted.iter().map(|(&bank, &(_, vote))| (bank, vote)));
+            }
+            let received =
+                coordinator.transactions.get(&transfer.id).into_iter().flat_map(|txn| txn.votes.iter());
+            votes.extend(received.filter_map(|(&bank, &vote)| Some((bank, vote?))));
+        }
+        (None, Some(Stable::Coordinator(disk))) => {
+            for (_, record) in disk.log.iter() {
+                match record {
+                    CoordinatorRecord::Commit { transaction, participants }
+                        if *transaction == transfer.id =>
+                    {
+                        let voters = participants.iter().filter(|bank| transfer.yes_votes.contains_key(bank));
+                        votes.extend(voters.map(|&bank| (bank, Vote::Yes)));
+                    }
+                    CoordinatorRecord::Accepted { transaction, accepted, .. }
+                    | CoordinatorRecord::Promised { transaction, accepted, .. }
+                        if *transaction == transfer.id =>
+                    {
+                        votes.extend(accepted.iter().map(|(&bank, &(_, vote))| (bank, vote)));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        _ => {}
+    }
+    votes
+}
+
+/// Returns a long and a short summary of the tally.
+fn summarize_votes(
+    node: Node<'_>,
+    transfer: Option<&Transfer>,
+    tally: &[TallyVote],
+    lang: Lang,
+) -> (String, String) {
+    let count = |state| tally.iter().filter(|vote| vote.state == state).count();
+    let (yes, all) = (count(VoteState::Yes).to_string(), tally.len().to_string());
+    let has_forgotten = transfer.is_some_and(|transfer| {
+        let txn = node.machine().and_then(|machine| machine.as_coordinator()?.transactions.get(&transfer.id));
+        let is_known = txn.is_some_and(|txn| !txn.votes.is_empty());
+        transfer.has_begun && !is_known && count(VoteState::Missing) == tally.len()
+    });
+    let has_ended = transfer.is_some_and(|transfer| transfer.has_ended);
+    let (long, short) = match node.machine() {
+        _ if has_forgotten && has_ended => (strings::VOTES_DISCARDED, strings::NO_VOTES),
+        _ if has_forgotten && node.role() == ACCEPTOR => (strings::NO_VOTES, strings::NO_VOTES),
+        None if has_forgotten => (strings::VOTES_LOST_IN_CRASH, strings::VOTES_LOST),
+        Some(_) if has_forgotten => (strings::NO_RECORD_OF_VOTES, strings::NO_VOTES),
+        _ if count(VoteState::No) > 0 => (strings::ONE_NO_IS_ENOUGH, strings::YES_VOTES),
+        _ if count(VoteState::Missing) > 0 => (strings::NEEDS_ALL, strings::YES_VOTES),
+        _ => (strings::YES_VOTES, strings::YES_VOTES),
+    };
+    let fill = |text: LocalizedText| text.fill(lang, &[("yes", &yes), ("all", &all)]);
+    (fill(long), fill(short))
+}
+
+/// Returns the node's decision and a note on how it is stored.
+fn decision(node: Node<'_>, transfer: Option<&Transfer>, lang: Lang) -> (Chip, Option<LocalizedText>) {
+    let none = Chip::new(strings::NO_DECISION.get(lang), Tint::Neutral).with_state(ChipState::Absent);
+    let Some(transfer) = transfer else { return (none, None) };
+    let entries = query::entries(node);
+    let record = entries.iter().find(|entry| {
+        entry.transaction == transfer.id && matches!(entry.kind, EntryKind::Commit | EntryKind::Aborted)
+    });
+    let logged =
+        record.map(|entry| if entry.kind == EntryKind::Commit { Decision::Commit } else { Decision::Abort });
+    let variant = node.params().map(|params| params.variant);
+    // Without a record, a decision is either an unlogged ABORT or has been discarded after the last ACK.
+    let announced = transfer.decisions.get(&node.id).copied();
+    let remembered = announced
+        .filter(|&decision| node.machine().is_some() && (decision == Decision::Abort || transfer.has_ended));
+    let in_memory = match node.machine().and_then(|machine| machine.state(transfer.id)) {
+        Some(State::Committed) => Some(Decision::Commit),
+        Some(State::Aborted) => Some(Decision::Abort),
+        _ => None,
+    };
+    let is_declined = transfer.is_stale && !transfer.has_begun && variant != Some(Variant::PaxosCommit);
+    let Some(decision) = logged.or(in_memory).or(remembered).or(is_declined.then_some(Decision::Abort))
+    else {
+        let is_lost = announced == Some(Decision::Commit) && variant != Some(Variant::PaxosCommit);
+        return (
+            none,
+            (announced.is_none() || is_lost).then_some(if is_lost {
+                strings::RECORD_LOST
+            } else {
+                strings::NOTHING_ON_DISK
+            }),
+        );
+    };
+    let chip = match decision {
+        Decision::Commit => Chip::new("COMMIT", Tint::Ok),
+        Decision::Abort => Chip::new("ABORT", Tint::Neutral),
+    };
+    let (state, storage) = match record {
+        _ if transfer.reversed_by == Some(node.id) => (ChipState::Lost, strings::REVERSED),
+        _ if transfer.lacks_vote() => (ChipState::Lost, strings::VOTE_MISSING),
+        _ if variant == Some(Variant::PaxosCommit) => (ChipState::Emphasized, strings::CHOSEN),
+        Some(entry) if entry.is_durable => (ChipState::Emphasized, strings::ON_DISK),
+        Some(_) => (ChipState::Pending, strings::NOT_ON_DISK),
+        None if is_declined => (ChipState::Stored, strings::STALE_REQUEST),
+        None if transfer.has_ended => (ChipState::Stored, strings::DONE),
+        None => (ChipState::Stored, strings::PRESUMED_ABORT),
+    };
+    (chip.with_state(state), Some(storage))
+}

@@ -1,0 +1,248 @@
+//! The recent transfers that the diagram shows. Nodes discard finished transactions and lose state in crashes,
+//! so what was requested, voted and decided is taken from the run's steps.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_protocol::commit::{
+    Commit, Decision, Message, Note, ParticipantTransaction, Reply, TransactionId, TransferPart,
+};
+use faultscope_sim::{History, Status, StepKind};
+
+use crate::commit::{Node, Step, World, query};
+
+/// The number of transfers kept.
+const MAX_TRANSFERS: usize = 12;
+/// The size above which finished transactions are removed from [`TransferHistory::committed`].
+const MAX_COMMITTED: usize = 32;
+
+/// The recorded progress of one transfer.
+#[derive(Clone, Debug)]
+pub(super) struct Transfer {
+    pub(super) id: TransactionId,
+    pub(super) parts: Vec<TransferPart>,
+    /// Whether the coordinator has requested votes.
+    pub(super) has_begun: bool,
+    /// Whether the coordinator declined the transfer because it was addressed to an earlier incarnation.
+    pub(super) is_stale: bool,
+    /// Whether the 3PC coordinator or a backup has started the pre-commit phase.
+    pub(super) has_pre_committed: bool,
+    /// Whether the coordinator has received every acknowledgement.
+    pub(super) has_ended: bool,
+    /// The banks that voted YES, each with its account's balance at the time.
+    pub(super) yes_votes: VecMap<NodeId, i64>,
+    pub(super) no_votes: VecSet<NodeId>,
+    /// Each server's latest decision.
+    pub(super) decisions: VecMap<NodeId, Decision>,
+    /// A server that changed its decision.
+    pub(super) reversed_by: Option<NodeId>,
+    /// The 3PC participants that have acted as backup coordinator.
+    pub(super) backups: VecSet<NodeId>,
+    /// The time at which the first participant became blocked, in microseconds.
+    pub(super) blocked_us: Option<u64>,
+    /// The result that the client reported.
+    pub(super) reply: Option<Reply>,
+}
+
+impl Transfer {
+    fn new(id: TransactionId, parts: &[TransferPart]) -> Self {
+        Self {
+            id,
+            parts: parts.to_vec(),
+            has_begun: false,
+            is_stale: false,
+            has_pre_committed: false,
+            has_ended: false,
+            yes_votes: VecMap::new(),
+            no_votes: VecSet::new(),
+            decisions: VecMap::new(),
+            reversed_by: None,
+            backups: VecSet::new(),
+            blocked_us: None,
+            reply: None,
+        }
+    }
+
+    /// Returns the debit or credit at `bank`, if it takes part.
+    pub(super) fn part(&self, bank: NodeId) -> Option<TransferPart> {
+        self.parts.iter().copied().find(|part| part.participant == bank)
+    }
+
+    /// Returns whether any server has reached `decision`.
+    pub(super) fn has_decision(&self, decision: Decision) -> bool {
+        self.decisions.values().any(|&known| known == decision)
+    }
+
+    pub(super) fn all_voted_yes(&self) -> bool {
+        self.parts.iter().all(|part| self.yes_votes.contains_key(&part.participant))
+    }
+
+    /// Returns whether a bank has voted YES and not decided.
+    pub(super) fn is_in_doubt(&self) -> bool {
+        self.yes_votes.keys().any(|bank| !self.decisions.contains_key(bank))
+    }
+
+    /// Returns whether the decisions contradict each other.
+    pub(super) fn has_conflict(&self) -> bool {
+        self.reversed_by.is_some()
+            || self.has_decision(Decision::Commit) && self.has_decision(Decision::Abort)
+    }
+
+    /// Returns whether the transfer was committed without a YES from every bank.
+    pub(super) fn lacks_vote(&self) -> bool {
+        self.has_decision(Decision::Commit) && !self.all_voted_yes()
+    }
+}
+
+/// The recent transfers and their outcomes.
+#[derive(Clone, Debug, Default)]
+pub(in crate::commit) struct TransferHistory {
+    /// The latest transfers, oldest first.
+    transfers: Vec<Transfer>,
+    /// A transfer that violated atomicity. It stays in focus until the followed client starts another.
+    violated: Option<TransactionId>,
+    /// Committed transactions, including all that some bank is still in doubt about.
+    pub(super) committed: VecSet<TransactionId>,
+}
+
+impl TransferHistory {
+    pub(super) fn transfer(&self, id: TransactionId) -> Option<&Transfer> {
+        self.transfers.iter().find(|transfer| transfer.id == id)
+    }
+
+    /// Returns the oldest transfer on which a participant is still blocked.
+    pub(super) fn oldest_blocked(&self, world: World<'_>) -> Option<&Transfer> {
+        let is_blocked = |transfer: &&Transfer| {
+            let mut banks = world.servers().filter_map(|node| node.machine()?.as_participant());
+            banks.any(|bank| {
+                bank.transactions.get(&transfer.id).is_some_and(ParticipantTransaction::is_blocked)
+            })
+        };
+        self.transfers.iter().find(is_blocked)
+    }
+
+    /// Returns the transfer to show: one that violated atomicity, one that a failed coordinator has left
+    /// blocked, or the followed client's latest.
+    pub(super) fn focus(&self, world: World<'_>) -> Option<&Transfer> {
+        let has_coordinator = world.servers().next().is_some_and(|node| node.status == Status::Up);
+        let blocked = || self.oldest_blocked(world).filter(|_| !has_coordinator);
+        if let Some(transfer) = self.violated.and_then(|id| self.transfer(id)).or_else(blocked) {
+            return Some(transfer);
+        }
+        let client = followed_client(world);
+        let mut own = self.transfers.iter().rev().filter(|transfer| Some(transfer.id.client) == client);
+        let Some(latest) = own.next() else { return self.transfers.last() };
+        // A client may start its next transfer while the previous one is still in phase 2.
+        let is_finishing = |transfer: &&Transfer| {
+            world.messages_in_flight().any(|message| message.body.transaction() == transfer.id)
+        };
+        own.next().filter(|_| !latest.has_begun && !latest.is_stale).filter(is_finishing).or(Some(latest))
+    }
+
+    fn update(&mut self, id: TransactionId, change: impl FnOnce(&mut Transfer)) {
+        if let Some(transfer) = self.transfers.iter_mut().find(|transfer| transfer.id == id) {
+            change(transfer);
+        }
+    }
+
+    fn begin(&mut self, world: World<'_>, id: TransactionId, parts: &[TransferPart]) {
+        if self.transfer(id).is_some() {
+            return;
+        }
+        if self.transfers.len() >= MAX_TRANSFERS {
+            let finished = self.transfers.iter().position(|transfer| !transfer.is_in_doubt());
+            self.transfers.remove(finished.unwrap_or(0));
+        }
+        if followed_client(world) == Some(id.client) {
+            self.violated = None;
+        }
+        self.transfers.push(Transfer::new(id, parts));
+    }
+
+    fn decide(&mut self, world: World<'_>, node: NodeId, id: TransactionId, decision: Decision) {
+        if decision == Decision::Commit {
+            if self.committed.len() > MAX_COMMITTED {
+                let in_doubt: VecSet<TransactionId> =
+                    world.servers().flat_map(query::in_doubt_on_disk).map(|(id, _)| id).collect();
+                self.committed.retain(|id| in_doubt.contains(id));
+            }
+            self.committed.insert(id);
+        }
+        let Some(transfer) = self.transfers.iter_mut().find(|transfer| transfer.id == id) else { return };
+        let previous = transfer.decisions.insert(node, decision);
+        if previous.is_some_and(|previous| previous != decision) {
+            transfer.reversed_by = Some(node);
+        }
+        if previous != Some(decision) && (transfer.has_conflict() || transfer.lacks_vote()) {
+            self.violated = Some(id);
+        }
+    }
+
+    fn on_note(&mut self, world: World<'_>, node: Node<'_>, note: &Note, at_us: u64) {
+        match *note {
+            Note::Began { transaction } => self.update(transaction, |transfer| transfer.has_begun = true),
+            Note::StaleBegin { transaction } => self.update(transaction, |transfer| transfer.is_stale = true),
+            Note::Ended { transaction } => self.update(transaction, |transfer| transfer.has_ended = true),
+            Note::PreCommitted { transaction } => {
+                self.update(transaction, |transfer| transfer.has_pre_committed = true);
+            }
+            Note::VotedYes { transaction } => self.update(transaction, |transfer| {
+                let account = transfer.part(node.id).map_or(1, |part| part.account);
+                transfer.yes_votes.entry(node.id).or_insert(query::durable_balance(node, account));
+            }),
+            Note::VotedNo { transaction, .. } => {
+                self.update(transaction, |transfer| _ = transfer.no_votes.insert(node.id));
+            }
+            Note::BecameBackup { transaction, .. } => {
+                self.update(transaction, |transfer| _ = transfer.backups.insert(node.id));
+            }
+            Note::Blocked { transaction, .. } => {
+                self.update(transaction, |transfer| _ = transfer.blocked_us.get_or_insert(at_us));
+            }
+            Note::Decided { transaction, decision, .. } => self.decide(world, node.id, transaction, decision),
+            // An inquiry from a bank that has already decided is stale, so the response does not count as a
+            // decision.
+            Note::PresumedAbort { transaction, asker }
+                if self.transfer(transaction).is_some_and(|known| !known.decisions.contains_key(&asker)) =>
+            {
+                self.decide(world, node.id, transaction, Decision::Abort);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl History<Commit> for TransferHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        for sent in step.sent() {
+            if let Message::Begin { transaction, parts, .. } = sent.body {
+                self.begin(world, *transaction, parts);
+            }
+        }
+        for note in step.notes() {
+            self.on_note(world, node, note, step.at_us);
+        }
+        if let Some(
+            &reply @ (Reply::Committed { transaction }
+            | Reply::Aborted { transaction }
+            | Reply::Unknown { transaction }),
+        ) = step.reply()
+        {
+            self.update(transaction, |transfer| transfer.reply = Some(reply));
+        }
+        // A crash can keep a decision record but lose its note.
+        if let Some(disk) = node.durable().filter(|_| step.kind == StepKind::Crash) {
+            for (transaction, decision) in disk.decisions() {
+                self.decide(world, node.id, transaction, decision);
+            }
+        }
+    }
+}
+
+/// Returns the client whose transfers the diagram follows: the first running one that has made any.
+pub(super) fn followed_client(world: World<'_>) -> Option<NodeId> {
+    let is_active = |node: &Node<'_>| {
+        node.machine().and_then(Commit::as_client).is_some_and(|client| client.next_serial > 1)
+    };
+    world.clients().find(is_active).map(|node| node.id)
+}

@@ -1,0 +1,484 @@
+//! The diagram: the phases of one transfer, the coordinator with its votes and decision, and a row of banks
+//! above their total. Paxos Commit adds acceptors beside the coordinator.
+
+mod bank;
+mod coordinator;
+mod fields;
+mod history;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::units::format_time;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::commit::{
+    ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
+    TransactionId, TransferPart, Variant, Vote,
+};
+use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
+
+use self::history::{Transfer, TransferHistory, followed_client};
+use super::model::CommitModel;
+use super::query::{self, TransactionStatus, transaction_to_epoch};
+use super::strings::{self, bank_letter, command, command_name, dollars, setting, signed_dollars};
+use super::{Node, World};
+
+/// The colour of money, which matches the coins.
+const MONEY: Tint = Tint::Epoch(2);
+
+/// The rectangles of the diagram's parts.
+struct Layout {
+    phases: Rect,
+    /// The description of the transfer. Empty on narrow screens.
+    request: Rect,
+    clients: Rect,
+    coordinator: Rect,
+    /// The space for the acceptors or, without them, the headline.
+    side: Rect,
+    banks: Rect,
+    footer: Rect,
+}
+
+impl Layout {
+    fn new(diagram: &Diagram<'_>, acceptors: usize, banks: usize) -> Self {
+        let mut area = diagram.area().centered(940.0, 560.0);
+        let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
+        let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
+        area.take_bottom(if is_short { 4.0 } else { 12.0 });
+        let mut header = area.take_top(if is_short { 24.0 } else { 28.0 });
+        area.take_top(if is_short { 8.0 } else { 16.0 });
+        let mut top = area.take_top((0.29 * area.height).clamp(86.0, 116.0));
+        let row = area.take_bottom((0.66 * area.height).min(area.height - 48.0).min(200.0));
+        let width = top.width;
+        let (left, right) = match (is_wide, acceptors > 0) {
+            (true, false) => [((width - 360.0) / 2.0).max(150.0); 2].into(),
+            (true, true) => (0.2 * width, 0.47 * width),
+            (false, false) => ((0.25 * width).max(76.0), (0.75 * width - 330.0).max(0.0)),
+            (false, true) => (0.18 * width, 0.38 * width),
+        };
+        let clients = top.take_left(left).take_left(if is_wide { 92.0 } else { (0.75 * left).min(76.0) });
+        let side = top.take_right(right);
+        let request = Rect { height: 44.0, ..header.take_left(if is_wide { left } else { 0.0 }) };
+        Self {
+            phases: header.take_left(if is_wide { top.width.max(340.0) } else { width }),
+            request: Rect { width: (request.width - 16.0).max(0.0), ..request }.inset(0.0, 2.0),
+            clients,
+            coordinator: top,
+            side,
+            banks: row.centered(270.0 * banks as f64 - 50.0, row.height),
+            footer,
+        }
+    }
+}
+
+impl LabView for CommitModel {
+    type History = TransferHistory;
+
+    const FORMATTERS: Formatters<Commit> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Commit> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| {
+        query::epoch_to_transaction(epoch).map(|transaction| transaction.to_string()).unwrap_or_default()
+    };
+
+    /// Returns a node's name. The coordinator counts as the first acceptor, so the others start at 2.
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        match node.role() {
+            _ if node.id.is_client() => strings::CLIENT.get(lang).to_owned(),
+            COORDINATOR => strings::COORDINATOR.get(lang).to_owned(),
+            ACCEPTOR => {
+                let earlier = world.servers().filter(|other| other.role() == ACCEPTOR && other.id < node.id);
+                strings::ACCEPTOR.fill(lang, &[("number", &(earlier.count() + 2).to_string())])
+            }
+            _ => strings::BANK.fill(lang, &[("letter", &bank_letter(node.id))]),
+        }
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let focus = query::focused_transaction(node);
+        let mut appearance = NodeAppearance::default();
+        if let Some((transaction, status)) = focus {
+            set_tint(&mut appearance, transaction);
+            appearance.role = strings::role(&status, lang);
+        }
+        match node.machine() {
+            Some(Commit::Coordinator(coordinator)) => {
+                if node.role() == COORDINATOR || focus.is_some() {
+                    appearance.outline = Outline::Thick;
+                }
+                appearance.remark =
+                    focus.and_then(|(id, _)| progress(coordinator, id, lang)).unwrap_or_default();
+            }
+            Some(Commit::Participant(participant)) => {
+                let status = focus.map(|(_, status)| status);
+                if participant.transactions.values().any(|txn| txn.state.is_uncertain()) {
+                    appearance.outline = Outline::Tentative;
+                }
+                appearance.is_blocked = status == Some(TransactionStatus::Blocked);
+                appearance.severity = match status {
+                    Some(TransactionStatus::Blocked) => Severity::Warn,
+                    Some(TransactionStatus::AbortedUnilaterally) => Severity::Danger,
+                    _ => Severity::Normal,
+                };
+                let account = participant.locks.keys().next().copied();
+                let text = if account.is_some() { strings::ACCOUNT_LOCKED } else { strings::ACCOUNT_BALANCE };
+                let account = account.unwrap_or(1);
+                let balance = dollars(query::durable_balance(node, account));
+                appearance.remark =
+                    text.fill(lang, &[("account", &account.to_string()), ("balance", &balance)]);
+            }
+            Some(Commit::Client(client)) => {
+                if let Some(open) = client.open.values().next() {
+                    set_tint(&mut appearance, open.transaction);
+                    let text = if open.attempts > 1 { strings::RETRYING } else { strings::WAITING };
+                    appearance.remark = text.get(lang).to_owned();
+                }
+            }
+            None => {}
+        }
+        appearance
+    }
+
+    fn draw(&self, world: World<'_>, history: &TransferHistory, diagram: &mut Diagram<'_>) {
+        let (Some(coordinator), Some(params)) = (world.servers().next(), world.params()) else { return };
+        let with_role = |role| world.servers().filter(|node| node.role() == role).collect::<Vec<_>>();
+        let (banks, acceptors) = (with_role(PARTICIPANT), with_role(ACCEPTOR));
+        let mut layout = Layout::new(diagram, acceptors.len(), banks.len());
+        let focus = history.focus(world);
+
+        draw_phases(diagram, layout.phases, coordinator, focus);
+        draw_clients(diagram, &layout, world, focus);
+        coordinator::draw(diagram, layout.coordinator, coordinator, focus, &banks);
+        let (columns, gap) = match diagram.is_wide() {
+            true => (2, 0.11 * layout.side.width),
+            false => (if acceptors.len() > 2 { 2 } else { 1 }, 14.0),
+        };
+        layout.side.take_left(if acceptors.is_empty() { 24.0 } else { gap });
+        for (index, &acceptor) in acceptors.iter().enumerate() {
+            // The first acceptor receives the votes, so it goes in the row nearest the banks.
+            let rows = acceptors.len().div_ceil(columns);
+            let cell = layout.side.column(index % columns, columns, gap / 2.0).row(
+                rows - 1 - index / columns,
+                rows,
+                6.0,
+            );
+            coordinator::draw(diagram, cell, acceptor, focus, &banks);
+        }
+        if let Some(acceptor) = acceptors.first() {
+            diagram.link(coordinator.id, acceptor.id);
+        }
+
+        // Random transfers use every account, so the selection of accounts keeps changing.
+        let has_other_accounts = params.accounts > 1 && diagram.settings().number(setting::TRANSFERS) > 0;
+        let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
+        for (index, &node) in banks.iter().enumerate() {
+            let blocked = query::blocked_transaction(node).and_then(|id| history.transfer(id));
+            bank::draw(
+                diagram,
+                layout.banks.column(index, banks.len(), gap),
+                node,
+                blocked.or(focus),
+                has_other_accounts,
+            );
+            diagram.link(coordinator.id, node.id);
+        }
+
+        let headline = headline(world, history, focus, diagram);
+        match headline {
+            Some((figure, caption, tint)) if diagram.is_wide() && acceptors.is_empty() => {
+                diagram.widgets(None).headline(
+                    layout.side.centered(layout.side.width, 80.0),
+                    &figure,
+                    &caption,
+                    tint,
+                );
+            }
+            // The total already shows a violation, but says nothing about blocking.
+            Some((figure, caption, Tint::Warn)) => {
+                let (full, font) = (format!("{figure} {caption}"), font::TITLE.middle());
+                diagram.widgets(None).first_fitting(layout.footer, &[&full, &figure], font, ColorToken::Warn);
+                return;
+            }
+            _ => {}
+        }
+        draw_total(diagram, layout.footer, &banks, history, has_other_accounts);
+    }
+
+    /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
+    /// not follow are drawn as background traffic.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(message, false));
+        let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
+        let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
+        match message {
+            Message::Inquiry { .. } => MessageStyle::labeled(strings::ASKS_FOR_DECISION.get(lang)),
+            Message::Forget { .. } => MessageStyle::background(),
+            _ if !is_followed => MessageStyle::background(),
+            Message::Begin { parts, .. } => style
+                .with_payload(Chip::new(dollars(parts.iter().map(|part| part.amount.max(0)).sum()), MONEY)),
+            Message::Prepare { changes, .. } | Message::CanCommit { changes, .. } => {
+                style.with_payload(amount(changes.iter().map(|change| change.amount).sum()))
+            }
+            Message::Yes { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Ok)),
+            Message::No { .. } => MessageStyle::default().with_payload(Chip::new(style.label, Tint::Danger)),
+            Message::Phase2a { ballot, values, .. } if ballot.leader.is_none() => {
+                let is_yes = values.values().all(|&vote| vote == Vote::Yes);
+                let vote = if is_yes { Chip::new("YES", Tint::Ok) } else { Chip::new("NO", Tint::Danger) };
+                MessageStyle::labeled("2a").with_payload(vote)
+            }
+            Message::StateReport { state, .. } => {
+                let text = match state {
+                    State::PreCommitted => strings::PRE_COMMITTED,
+                    State::Prepared => strings::PREPARED,
+                    _ => strings::UNDECIDED_STATE,
+                };
+                MessageStyle::labeled(text.get(lang))
+            }
+            Message::Outcome { decision, .. } => {
+                let text = if *decision == Decision::Commit { strings::COMMITTED } else { strings::ABORTED };
+                MessageStyle::labeled(text.get(lang))
+            }
+            _ => style,
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let will_refuse = |node: &Node<'_>| {
+            node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.refuse_next)
+        };
+        let second_bank = world.node(NodeId::server(3)).filter(|node| !will_refuse(node)).map(|node| node.id);
+        // The diagram follows one transfer, and a second one would only find the accounts locked.
+        let is_busy = world.clients().len() == 1 && world.live_commands().next().is_some();
+        vec![
+            Control::command(
+                strings::CONTROL_TRANSFER,
+                &world,
+                (!is_busy).then_some(NodeId::client(1)),
+                &transfer_command(world),
+            ),
+            Control::command(strings::CONTROL_VOTE_NO, &world, second_bank, command_name::REFUSE),
+            Control::crash(strings::CONTROL_CRASH, &world, Some(NodeId::server(1))),
+            Control::heal(&world),
+        ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        query::newest_transaction(world).map_or(0, transaction_to_epoch)
+    }
+}
+
+fn draw_phases(diagram: &mut Diagram<'_>, rect: Rect, coordinator: Node<'_>, focus: Option<&Transfer>) {
+    let variant = coordinator.params().map(|params| params.variant).unwrap_or_default();
+    let is_aborted = focus.is_some_and(|transfer| {
+        transfer.has_decision(Decision::Abort) && !transfer.has_decision(Decision::Commit)
+    });
+    let outcome = if is_aborted { strings::PHASE_ABORT } else { strings::PHASE_COMMIT };
+    let phases = match variant {
+        Variant::ThreePhase => [(1, strings::PHASE_VOTE), (2, strings::PHASE_PRE_COMMIT), (3, outcome)],
+        Variant::PaxosCommit => [(1, strings::PHASE_PREPARE), (0, strings::PHASE_CONSENSUS), (2, outcome)],
+        _ => [(1, strings::PHASE_PREPARE), (0, strings::PHASE_DECIDE), (2, outcome)],
+    };
+    let lang = diagram.lang();
+    let names_in = |template: LocalizedText| {
+        phases.map(|(number, name)| match number {
+            0 => name.get(lang).to_owned(),
+            _ => template.fill(lang, &[("number", &number.to_string()), ("name", name.get(lang))]),
+        })
+    };
+    let mut names = names_in(strings::PHASE);
+    if names.iter().map(|name| font::BODY.bold().width_of(name) + 4.0).sum::<f64>() > rect.width {
+        names = names_in(strings::PHASE_SHORT);
+    }
+    let current = focus
+        .filter(|transfer| transfer.has_begun)
+        .map(|transfer| current_phase(transfer, coordinator, variant));
+    diagram.widgets(None).phases(rect, &names.each_ref().map(String::as_str), current);
+}
+
+/// Returns the index of a transfer's phase, or 3 once it has finished.
+fn current_phase(transfer: &Transfer, coordinator: Node<'_>, variant: Variant) -> usize {
+    let is_collecting =
+        coordinator.machine().and_then(|machine| machine.state(transfer.id)) == Some(State::Working);
+    // A NO vote is a decision of that bank alone.
+    let is_decided = transfer.decisions.keys().any(|node| !transfer.no_votes.contains(node));
+    let all_decided = transfer.parts.iter().all(|part| transfer.decisions.contains_key(&part.participant));
+    match variant {
+        _ if transfer.has_ended || is_decided && all_decided && transfer.has_decision(Decision::Abort) => 3,
+        _ if is_decided => 2,
+        Variant::ThreePhase => usize::from(transfer.has_pre_committed),
+        Variant::PaxosCommit => usize::from(transfer.all_voted_yes()),
+        _ => usize::from(transfer.all_voted_yes() && !is_collecting),
+    }
+}
+
+fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, focus: Option<&Transfer>) {
+    let (lang, count) = (diagram.lang(), world.clients().len());
+    for (index, node) in world.clients().enumerate() {
+        let mut style = NodeStyle {
+            tint: Tint::Neutral,
+            subtitle: String::new(),
+            ..diagram.node_style(node.id, NodeShape::Disc)
+        };
+        let result = match focus
+            .filter(|transfer| transfer.id.client == node.id)
+            .and_then(|transfer| transfer.reply)
+        {
+            Some(Reply::Committed { .. }) => Some((strings::COMMITTED, Tint::Ok)),
+            Some(Reply::Aborted { .. }) => Some((strings::ABORTED, Tint::Neutral)),
+            Some(_) => Some((strings::UNKNOWN, Tint::Warn)),
+            None => None,
+        };
+        if let Some((text, tint)) = result {
+            (style.status, style.status_tint) = (text.get(lang).to_owned(), tint);
+        }
+        let mut cell = layout.clients.row(index, count, 3.0).centered(layout.clients.width, 74.0);
+        if count == 1 {
+            // Align the disc, rather than the disc and its caption, with the coordinator.
+            cell.y += 16.0_f64.min(layout.clients.bottom() - cell.bottom());
+        }
+        diagram.captioned_disc(node.id, cell, &style);
+        diagram.link(node.id, NodeId::server(1));
+    }
+    if let Some(transfer) = focus {
+        let description = describe(diagram, &transfer.parts);
+        diagram.widgets(None).paragraph(layout.request, &description, font::TITLE, ColorToken::Ink);
+    }
+}
+
+/// Describes a transfer, as in "A pays $20 each to B, C". Every payee receives the same amount.
+fn describe(diagram: &Diagram<'_>, parts: &[TransferPart]) -> String {
+    let lang = diagram.lang();
+    let name = |bank: NodeId| diagram.custom_name(bank).map_or_else(|| bank_letter(bank), str::to_owned);
+    let [payer, payees @ ..] = parts else { return String::new() };
+    let amount = dollars(payees.first().map_or(0, |part| part.amount));
+    let banks: VecSet<NodeId> = payees.iter().map(|part| part.participant).collect();
+    let to = strings::list(banks.iter().copied().map(name), lang);
+    let text = if payees.len() == 1 { strings::PAYS } else { strings::PAYS_EACH };
+    text.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount), ("to", &to)])
+}
+
+/// Returns the headline, caption and colour that report a violation or blocked banks.
+fn headline(
+    world: World<'_>,
+    history: &TransferHistory,
+    focus: Option<&Transfer>,
+    diagram: &Diagram<'_>,
+) -> Option<(String, String, Tint)> {
+    let lang = diagram.lang();
+    let violation = |text: LocalizedText| {
+        Some((strings::NOT_ATOMIC.get(lang).to_owned(), text.get(lang).to_owned(), Tint::Danger))
+    };
+    match focus {
+        Some(transfer) if transfer.lacks_vote() => return violation(strings::COMMITTED_WITHOUT_VOTE),
+        Some(transfer) if transfer.has_conflict() => return violation(strings::CONFLICTING_DECISIONS),
+        _ => {}
+    }
+    let count = world.servers().filter_map(query::blocked_transaction).count();
+    let since_us = history.oldest_blocked(world)?.blocked_us?;
+    let figure = if count == 1 { strings::ONE_BANK_BLOCKED } else { strings::BANKS_BLOCKED };
+    Some((
+        figure.fill(lang, &[("count", &count.to_string())]),
+        strings::BLOCKED_FOR.fill(lang, &[("time", &format_time(diagram.now_us().saturating_sub(since_us)))]),
+        Tint::Warn,
+    ))
+}
+
+/// Draws the sum of all balances and of the committed changes that banks have yet to apply.
+fn draw_total(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    banks: &[Node<'_>],
+    history: &TransferHistory,
+    has_other_accounts: bool,
+) {
+    let Some(params) = banks.first().and_then(|node| node.params()) else { return };
+    let accounts = if has_other_accounts { params.accounts } else { 1 };
+    let balance =
+        |&node: &Node<'_>| (1..=accounts).map(|account| query::durable_balance(node, account)).sum();
+    let balances: Vec<i64> = banks.iter().map(balance).collect();
+    let owed = |&node: &Node<'_>| -> i64 {
+        let has_aborted = |id| {
+            history.transfer(id).and_then(|known| known.decisions.get(&node.id)) == Some(&Decision::Abort)
+        };
+        let in_doubt = query::in_doubt_on_disk(node).into_iter();
+        in_doubt
+            .filter(|&(id, _)| history.committed.contains(&id) && !has_aborted(id))
+            .map(|(_, amount)| amount)
+            .sum()
+    };
+    let (sum, pending): (i64, i64) = (balances.iter().sum(), banks.iter().map(owed).sum());
+    let expected = params.initial_balance * i64::from(accounts) * banks.len() as i64;
+
+    let lang = diagram.lang();
+    let mut result = String::new();
+    if pending != 0 {
+        let amount = strings::AMOUNT_PENDING.fill(lang, &[("amount", &dollars(pending.abs()))]);
+        result = format!(" {} {amount}", if pending < 0 { '−' } else { '+' });
+    }
+    let is_conserved = sum + pending == expected;
+    let total = match is_conserved {
+        true => dollars(expected),
+        false => strings::WRONG_TOTAL
+            .fill(lang, &[("sum", &dollars(sum + pending)), ("expected", &dollars(expected))]),
+    };
+    let terms = balances.iter().map(|&balance| dollars(balance)).collect::<Vec<_>>().join(" + ");
+    let label = if has_other_accounts { strings::ALL_ACCOUNTS } else { strings::TOTAL };
+    let line = |sum: &str| label.fill(lang, &[("sum", sum)]);
+    let choices = [
+        (!has_other_accounts).then(|| line(&format!("{terms}{result} = {total}"))),
+        (pending != 0).then(|| line(&format!("{}{result} = {total}", dollars(sum)))),
+        Some(line(&total)),
+    ];
+    let (icon, color, ink) = match is_conserved {
+        true => (Icon::Tick, ColorToken::Ok, ColorToken::Ink),
+        false => (Icon::Cross, ColorToken::Danger, ColorToken::Danger),
+    };
+    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 13.0 }).end();
+    let Some(text) = choices.iter().flatten().find(|text| font.width_of(text) + 22.0 <= rect.width) else {
+        return;
+    };
+    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+    let mut widgets = diagram.widgets(None);
+    widgets.icon(row.take_right(21.0), icon, color);
+    widgets.text(row, text, font, ink);
+}
+
+fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {
+    appearance.epoch = transaction_to_epoch(transaction);
+    appearance.epoch_label = transaction.to_string();
+}
+
+/// Describes the coordinator's progress in collecting votes or acknowledgements.
+fn progress(coordinator: &Coordinator, transaction: TransactionId, lang: Lang) -> Option<String> {
+    let txn = coordinator.transactions.get(&transaction)?;
+    let text = match txn.phase {
+        Phase::Collecting => strings::VOTES,
+        Phase::PreCommitting | Phase::Committing | Phase::Aborting => strings::ACKS,
+        Phase::Recovering | Phase::Ended | Phase::Aborted => return None,
+    };
+    let [voted, acked, all] = [txn.votes.values().flatten().count(), txn.acks.len(), txn.votes.len()]
+        .map(|count| count.to_string());
+    Some(text.fill(lang, &[("voted", &voted), ("acked", &acked), ("all", &all)]))
+}
+
+/// Returns a command in which the richest bank pays all the others, so that it can be repeated indefinitely.
+fn transfer_command(world: World<'_>) -> String {
+    let mut banks: Vec<Node<'_>> = world.servers().filter(|node| node.role() == PARTICIPANT).collect();
+    let richest = banks.iter().enumerate().min_by_key(|(_, node)| -query::durable_balance(**node, 1));
+    let end = richest.map_or(0, |(index, _)| index + 1);
+    banks[..end].rotate_right(end.min(1));
+    let amount = if banks.len() <= 3 { 20 } else { 10 };
+    banks.iter().fold(format!("transfer.{amount}"), |command, bank| format!("{command}.{}", bank.id))
+}

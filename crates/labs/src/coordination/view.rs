@@ -1,0 +1,269 @@
+//! The diagram of the coordination service, which the lock and election labs share: a queue of znodes with
+//! their watches and sessions, above the servers that store it.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::coordination::{
+    Client, ClientOperation, Message, OpResult, Role, Server, SessionId, SessionState, State, Znode,
+};
+use faultscope_protocol::lock::LockAttemptId;
+use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
+use faultscope_sim::{ArmedTimer, Node};
+use serde_json::{Value, json};
+
+use super::strings::{self, last_part};
+
+/// The smallest distance between two znodes in the queue, in pixels. Any that do not fit are shown as a count.
+const MIN_ZNODE_PITCH: f64 = 26.0;
+
+/// The state of a coordination service and its clients, supplied by the lab that embeds it.
+pub(crate) struct Ensemble<'a> {
+    /// The product's name, such as "ZooKeeper".
+    pub(crate) product: &'a str,
+    /// The path of the znode whose children form the queue.
+    pub(crate) root: &'a str,
+    /// Each server, with its state if it is running.
+    pub(crate) servers: Vec<(&'a Node, Option<&'a Server>)>,
+    /// The running clients.
+    pub(crate) clients: Vec<(NodeId, &'a Client)>,
+    /// The newest committed state, if any server has one.
+    pub(crate) state: Option<&'a State>,
+    /// Returns a client's colour.
+    pub(crate) tint: &'a dyn Fn(NodeId) -> Tint,
+    /// Serialises the host protocol's timer for a session, which identifies it among the armed timers.
+    pub(crate) session_timer: fn(SessionId) -> Value,
+}
+
+/// A znode in the queue.
+pub(crate) struct QueuedZnode<'a> {
+    path: String,
+    pub(crate) owner: NodeId,
+    znode: &'a Znode,
+}
+
+/// Returns the children of `root` in order of creation.
+pub(crate) fn queue<'a>(state: &'a State, root: &str) -> Vec<QueuedZnode<'a>> {
+    let entry = |name: String| {
+        let path = format!("{root}/{name}");
+        let znode = state.znodes.get(&path)?;
+        let owner = match znode.owner {
+            Some(session) => state.sessions.get(&session)?.client,
+            None => LockAttemptId::parse(&znode.data)?.client,
+        };
+        Some(QueuedZnode { path, owner, znode })
+    };
+    let mut queue: Vec<_> = state.children(root).into_iter().filter_map(entry).collect();
+    sort_by_key(&mut queue, |entry| entry.znode.created);
+    queue
+}
+
+/// Returns a znode's short name: `#3` if it is sequential, and otherwise its last segment.
+pub(crate) fn znode_label(path: &str) -> String {
+    let number = path.rsplit('_').next().and_then(|digits| digits.parse::<u32>().ok());
+    number.map_or_else(|| last_part(path).to_owned(), |number| format!("#{number}"))
+}
+
+/// Returns the time left on a timer, in microseconds and as a fraction of its duration.
+pub(crate) fn time_left(timer: &ArmedTimer, now_us: u64) -> (u64, f64) {
+    let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
+    let left_us = timer.fires_us.saturating_sub(now_us).min(total_us);
+    (left_us, left_us as f64 / total_us as f64)
+}
+
+/// Summarises a server. `leader` is the product's term for the leader role, such as Chubby's "master".
+pub(crate) fn server_appearance(server: &Server, leader: LocalizedText, lang: Lang) -> NodeAppearance {
+    let (role, outline) = match &server.role {
+        Role::Leader(state) if state.is_established => (leader, Outline::Plain),
+        Role::Leader(_) | Role::Candidate(_) => (strings::ELECTING, Outline::Tentative),
+        Role::Follower => (strings::REPLICA, Outline::Plain),
+    };
+    NodeAppearance { role: role.get(lang).to_owned(), outline, ..NodeAppearance::default() }
+}
+
+/// Styles a message. Only requests, responses and notifications about znodes are in the foreground.
+pub(crate) fn message_style(message: &Message) -> MessageStyle {
+    let with_znode = |label: &str, path: &str| {
+        MessageStyle::labeled(label).with_payload(Chip::new(znode_label(path), Tint::Neutral))
+    };
+    match message {
+        Message::Request {
+            op: op @ (ClientOperation::Exists { path, .. } | ClientOperation::Delete { path, .. }),
+            ..
+        } => with_znode(op.name(), path),
+        Message::Response { answer: OpResult::Created { path, .. }, .. } => with_znode("created", path),
+        Message::WatchEvent { fired, .. } => with_znode(faultscope_core::Message::name(message), &fired.path),
+        Message::Request { .. } | Message::Response { .. } | Message::SessionExpired { .. } => {
+            MessageStyle::labeled(strings::message(message, false))
+        }
+        _ => MessageStyle::background(),
+    }
+}
+
+impl Ensemble<'_> {
+    /// Draws the service in `rect`, which should be at least 104 px high, and returns the free area before the
+    /// head of the queue.
+    pub(crate) fn draw(&self, diagram: &mut Diagram<'_>, rect: Rect) -> Rect {
+        let title = format!("{} {}", self.product, self.root);
+        let mut inside = diagram.widgets(None).zone(rect, &title, Tint::Neutral);
+        if self.leader().is_none() {
+            let (text, mut header) = (diagram.localize(strings::UNAVAILABLE), rect.inset(8.0, 6.0));
+            header.take_left(font::CAPTION.bold().width_of(&title) + 8.0);
+            diagram.widgets(None).text(header.take_top(18.0), text, font::BODY.end(), ColorToken::Warn);
+        }
+        let is_tall = inside.height >= 120.0;
+        self.draw_servers(diagram, inside.take_bottom(if is_tall { 32.0 } else { 24.0 }));
+        inside.take_bottom(if is_tall { 16.0 } else { 5.0 });
+        let head = inside.take_left(if diagram.is_wide() { 70.0 } else { 38.0 });
+        self.draw_queue(diagram, inside, head);
+        head
+    }
+
+    /// Returns the established leader of the latest epoch.
+    fn leader(&self) -> Option<&Node> {
+        let serving =
+            self.servers.iter().filter_map(|(node, server)| Some((*node, (*server)?.serving_state()?)));
+        serving.max_by_key(|(_, state)| state.zxid).map(|(node, _)| node)
+    }
+
+    fn draw_servers(&self, diagram: &mut Diagram<'_>, row: Rect) {
+        let count = self.servers.len();
+        let row = row.centered(count as f64 * 200.0, row.height);
+        for (index, (node, _)) in self.servers.iter().enumerate() {
+            let rect = row.column(index, count, 8.0).centered(170.0, row.height);
+            let mut style = diagram.node_style(node.id, NodeShape::Box);
+            if self.leader().is_some_and(|leader| leader.id == node.id) {
+                style.status = diagram.localize(strings::SERVING).to_owned();
+            }
+            // Without space for everything, the id identifies a server better than the shared name.
+            let name = if rect.width >= 130.0 { style.name.clone() } else { String::new() };
+            diagram.node(node.id, rect, &NodeStyle { name, ..style });
+        }
+    }
+
+    fn draw_queue(&self, diagram: &mut Diagram<'_>, mut rect: Rect, head: Rect) {
+        let queue = self.state.map_or_else(Vec::new, |state| queue(state, self.root));
+        let (now_us, lang) = (diagram.now_us(), diagram.lang());
+        let mut widgets = diagram.widgets(None);
+        let fitting = (rect.width / MIN_ZNODE_PITCH) as usize;
+        let shown = if queue.len() > fitting { fitting.saturating_sub(2) } else { queue.len() };
+        if shown < queue.len() {
+            let count = format!("+{}", queue.len() - shown);
+            widgets.text(
+                rect.take_right(2.0 * MIN_ZNODE_PITCH),
+                &count,
+                font::BODY.middle(),
+                ColorToken::InkSoft,
+            );
+        }
+        let sessions = rect.take_bottom(7.0).inset(0.0, 1.5);
+        let row = rect.take_bottom((0.6 * rect.height).clamp(20.0, 38.0));
+        let slots = shown.max(4);
+        let cell = |index: usize| row.column(index, slots, 6.0).centered(120.0, row.height);
+        if queue.is_empty() {
+            widgets.chip(
+                cell(0),
+                &Chip::new(strings::NO_ZNODES.get(lang), Tint::Neutral).with_state(ChipState::Absent),
+            );
+        }
+        let timers: Vec<(Value, &ArmedTimer)> = self.leader().map_or_else(Vec::new, |leader| {
+            leader.timers().map(|timer| (leader.timer_value(timer), timer)).collect()
+        });
+        for (index, entry) in queue.iter().take(shown).enumerate() {
+            let (bounds, tint) = (cell(index), (self.tint)(entry.owner));
+            let full = format!("{} {}", znode_label(&entry.path), entry.owner);
+            let label =
+                if font::BODY.width_of(&full) <= bounds.width { full } else { entry.owner.to_string() };
+            let state = if index == 0 { ChipState::Emphasized } else { ChipState::Pending };
+            widgets.chip(bounds, &Chip::new(label, tint).with_state(state));
+            let key = entry.znode.owner.map(self.session_timer);
+            if let Some((_, timer)) = timers.iter().find(|(value, _)| Some(value) == key.as_ref()) {
+                let bar = Rect { x: bounds.x, width: bounds.width, ..sessions };
+                widgets.bar(bar, time_left(timer, now_us).1, 0.0, tint);
+            }
+            let client = self.clients.iter().find(|(id, _)| *id == entry.owner);
+            for (_, watch) in client.into_iter().flat_map(|(_, client)| client.watches.iter()) {
+                let target = match queue.iter().take(index).position(|other| other.path == watch.path) {
+                    Some(watched) => cell(watched).at(0.7, 0.0),
+                    None if watch.path == self.root => Point::new(head.right() - 4.0, row.y),
+                    None => continue,
+                };
+                draw_watch(&mut widgets, bounds.at(0.3, 0.0), target, rect.height, tint);
+                if index == 1 && rect.height >= 26.0 && bounds.width >= 110.0 {
+                    let label = Rect {
+                        x: bounds.at(0.3, 0.0).x + 5.0,
+                        y: row.y - 16.0,
+                        width: 0.7 * bounds.width,
+                        height: 14.0,
+                    };
+                    widgets.first_fitting(
+                        label,
+                        &[strings::WATCH.get(lang)],
+                        font::CAPTION,
+                        ColorToken::InkSoft,
+                    );
+                }
+            }
+        }
+    }
+}
+
+/// Draws an arched arrow that rises by at most `max_rise` pixels. Longer arrows rise higher, so that they nest.
+fn draw_watch(widgets: &mut WidgetPainter<'_>, from: Point, to: Point, max_rise: f64, tint: Tint) {
+    let distance = from.distance(to);
+    let lift = Point::new(0.0, -(max_rise * 4.0 / 3.0).min(48.0) * (distance + 60.0) / (distance + 160.0));
+    let tip_base = to + Point::new(0.0, -5.0);
+    let mut pen = widgets.pen();
+    pen.path(
+        vec![Segment::Move(from), Segment::Cubic(from + lift, to + lift, tip_base)],
+        Style::stroke(tint.stroke(), 1.5),
+    );
+    pen.arrowhead(tip_base, to, 7.0, 7.0, Style::fill(tint.stroke()));
+}
+
+/// Serialises a server. The znodes come from its accepted state, so changes after `committed` may be rolled back.
+pub(crate) fn server_state(server: &Server) -> Value {
+    let role = match &server.role {
+        Role::Follower => "follower",
+        Role::Candidate(_) => "candidate",
+        Role::Leader(leader) if leader.is_established => "leader",
+        Role::Leader(_) => "synchronizing",
+    };
+    let committed = server.as_leader().map_or(server.committed, |leader| leader.committed.zxid);
+    let znodes = server.state.znodes.iter().filter(|(path, _)| path.as_str() != "/");
+    let znodes: serde_json::Map<String, Value> = znodes
+        .map(|(path, znode)| {
+            let value = json!({ "data": znode.data, "version": znode.version, "owner": znode.owner, "created": znode.created });
+            (path.clone(), value)
+        })
+        .collect();
+    let sessions: serde_json::Map<String, Value> =
+        server.state.sessions.iter().map(|(id, session)| (id.to_string(), json!(session.client))).collect();
+    json!({
+        "service_role": role,
+        "service_leader": server.leader,
+        "service_epoch": server.promised,
+        "zxid": server.state.zxid,
+        "committed": committed,
+        "sessions": sessions,
+        "znodes": znodes,
+    })
+}
+
+/// Serialises a client, for merging into its host node's state.
+pub(crate) fn client_state(client: &Client) -> Value {
+    let (session, is_confirmed) = match client.session_state {
+        SessionState::Opening { .. } => (None, false),
+        SessionState::Open { session, in_doubt } => (Some(session), !in_doubt),
+    };
+    json!({
+        "session": session,
+        "session_sure": is_confirmed,
+        "seen": client.seen,
+        "asks": client.queue.front().map(|pending| format!("{} {}", pending.op.name(), pending.op.path())),
+    })
+}

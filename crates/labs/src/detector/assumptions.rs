@@ -1,0 +1,80 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_protocol::detector::margin_us;
+use faultscope_sim::FaultKind;
+
+use super::model::{DetectorModel, params};
+use super::strings::{self, command_name, setting};
+use super::{Node, properties};
+
+/// Every fault except disk loss is tolerated. There are no clients.
+pub(super) const ASSUMPTIONS: Assumptions =
+    Assumptions { faults: &FaultKind::WITHOUT_CLIENTS, max_down_percent: 100, other: &[strings::IN_TIME] };
+
+/// The timing requirements. Each applies only to the methods that it names.
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_HEARTBEAT_TIMEOUT,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Heartbeat
+                || settings.number(setting::TIMEOUT_US) > settings.number(setting::INTERVAL_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PHI_MARGIN,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Phi || phi_covers_interval(settings)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PING_TIMEOUT,
+        holds: |settings| {
+            !matches!(settings.choice(setting::METHOD), setting::Method::Ping | setting::Method::Swim)
+                || settings.number(setting::ACK_US) > settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_PING_INTERVAL,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Ping
+                || settings.number(setting::INTERVAL_US) > settings.number(setting::ACK_US)
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SWIM_INTERVAL,
+        holds: |settings| {
+            settings.choice(setting::METHOD) != setting::Method::Swim
+                || settings.number(setting::INTERVAL_US)
+                    > settings.number(setting::ACK_US) + 2 * settings.round_trip_us()
+        },
+    },
+];
+
+impl LabAssumptions for DetectorModel {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::settle_us(settings)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
+    }
+
+    fn lab_faults(&self, _: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        vec![
+            LabFault::temporary(command_name::HANG, command_name::WAKE),
+            LabFault::temporary(command_name::UNPLUG, command_name::PLUG),
+        ]
+    }
+}
+
+/// Returns whether phi tolerates the silence between two heartbeats. A burst can drive the estimated interval to
+/// zero, leaving only the pause and the margin.
+fn phi_covers_interval(settings: &Settings) -> bool {
+    let (min_latency_us, max_latency_us) = settings.range(engine::LATENCY_US);
+    let params = params(settings);
+    let silence_us = params.interval_us + max_latency_us - min_latency_us;
+    silence_us + params.tick_us < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)
+}

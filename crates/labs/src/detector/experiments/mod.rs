@@ -1,0 +1,255 @@
+//! Failure detector experiments: detection time, false suspicion rate and message load.
+
+mod products;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::Variant;
+use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
+use faultscope_protocol::detector::{Member, Note};
+use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
+use strings::{experiment, setting};
+
+use super::strings::setting as lab_setting;
+use super::{HEARTBEAT, PHI, SWIM};
+
+pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
+
+mod strings {
+    include!(concat!(env!("OUT_DIR"), "/detector/experiments.rs"));
+}
+
+const SECOND_US: u64 = 1_000_000;
+/// The time by which every member has received a message from every other.
+const WARM_UP_US: u64 = 10 * SECOND_US;
+
+fn new_series(
+    name: String,
+    measure: SampleUnit,
+    statistic: ReportedStatistic,
+    trial: impl Fn(u64) -> TrialSample + Send + Sync + 'static,
+) -> TrialSeries {
+    TrialSeries { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
+}
+
+fn with_base_settings(overrides: &[(&'static str, String)]) -> SettingOverrides {
+    let base = [(engine::DISK_US.key, "0-0".to_owned())];
+    base.iter().chain(overrides).cloned().collect()
+}
+
+/// Returns a seeded random time in the second after [`WARM_UP_US`].
+fn random_fault_time_us(seed: u64) -> u64 {
+    WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..SECOND_US))
+}
+
+/// Returns actions that crash the given members simultaneously.
+fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<ScheduledAction> {
+    let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
+    numbers
+        .map(|number| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action: crash(number) })
+        .collect()
+}
+
+/// Returns the time from `from_us` to the first step that satisfies `predicate`.
+fn time_until(
+    variant: &dyn Variant,
+    overrides: &[(&'static str, String)],
+    seed: u64,
+    (from_us, actions): (u64, Vec<ScheduledAction>),
+    predicate: impl Fn(&Step) -> bool,
+) -> TrialSample {
+    let end_us = from_us + 400 * SECOND_US;
+    let mut run = trial_run(variant, &with_base_settings(overrides), seed, actions);
+    let mut found_us = None;
+    // Advance in slices so that the run can stop at the first match.
+    for until_us in (from_us..=end_us).step_by(2 * SECOND_US as usize) {
+        run.play_with_observer(until_us, u64::MAX, |_, step| {
+            if step.at_us >= from_us && predicate(step) {
+                found_us.get_or_insert(step.at_us);
+            }
+        });
+        if let Some(found_us) = found_us {
+            return TrialSample::Value((found_us - from_us) as f64);
+        }
+    }
+    TrialSample::Censored((end_us - from_us) as f64)
+}
+
+fn has_suspicion(step: &Step) -> bool {
+    TypedStep::<Member>::from(step).notes().any(|note| matches!(note, Note::Suspects { .. }))
+}
+
+/// Measures the trade-off between detection time and false suspicions as the timeout grows.
+pub(super) static TIMEOUT: Experiment =
+    experiment::DETECTOR_TIMEOUT.build(100, || vec![setting::LOSS.number(1..=50, 20)], timeout_series);
+
+const INTERVAL_US: u64 = 200_000;
+const ONE_WAY_US: u64 = 5_000;
+
+fn timeout_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number(setting::LOSS))).collect())
+}
+
+/// Returns the series for a timeout that expires after `missing` lost heartbeats.
+fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
+    let timeout_us = INTERVAL_US * u64::from(missing) + INTERVAL_US / 2;
+    let overrides = move |loss_ppm: u64| {
+        vec![
+            (lab_setting::MEMBERS.key, "2".to_owned()),
+            (lab_setting::TIMEOUT_US.key, timeout_us.to_string()),
+            (engine::LATENCY_US.key, format!("{ONE_WAY_US}-{ONE_WAY_US}")),
+            (engine::LOSS_PPM.key, loss_ppm.to_string()),
+            (DISABLED_RULES_KEY, "learn-timeout".to_owned()),
+        ]
+    };
+    let mean_us = (timeout_us - INTERVAL_US / 2 + ONE_WAY_US) as f64;
+    let name = |label: &str| format!("{} ms, {label}", timeout_us / 1_000);
+    let detection = move |seed| {
+        let from_us = random_fault_time_us(seed);
+        time_until(&HEARTBEAT, &overrides(0), seed, (from_us, crash_all(from_us, 2..=2)), has_suspicion)
+    };
+    // Each of the two members expects 300 heartbeats per minute.
+    let loss_rate = loss as f64 / 100.0;
+    let mistakes = 600.0 * (1.0 - loss_rate) * loss_rate.powi(missing as i32);
+    let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
+    let lossy_overrides = move || overrides(loss * 10_000);
+    let mut series = vec![
+        new_series(name("crash"), SampleUnit::Time, mean(mean_us), detection),
+        new_series(name("false positives/min"), SampleUnit::Count, mean(mistakes), move |seed| {
+            TrialSample::Value(f64::from(false_suspicions(&lossy_overrides(), seed).0))
+        }),
+    ];
+    if missing == 1 {
+        // A false suspicion ends with the next heartbeat that is not lost.
+        let expected_us = INTERVAL_US as f64 * (0.5 + loss_rate / (1.0 - loss_rate));
+        series.push(new_series(
+            name("false positive duration"),
+            SampleUnit::Time,
+            mean(expected_us),
+            move |seed| match false_suspicions(&lossy_overrides(), seed) {
+                (0, _) => TrialSample::Discarded,
+                (count, total_us) => TrialSample::Value(total_us as f64 / f64::from(count)),
+            },
+        ));
+    }
+    series
+}
+
+/// Returns the number and total duration of false suspicions between two members in one minute.
+fn false_suspicions(overrides: &[(&'static str, String)], seed: u64) -> (u32, u64) {
+    let mut run = trial_run(&HEARTBEAT, &with_base_settings(overrides), seed, Vec::new());
+    let (mut count, mut total_us, mut since_us) = (0, 0, [0; 2]);
+    run.play_with_observer(60 * SECOND_US, u64::MAX, |_, step| {
+        let Some(node) = step.node else { return };
+        let since_us = &mut since_us[usize::from(node.number() - 1)];
+        for note in TypedStep::<Member>::from(step).notes() {
+            match note {
+                Note::Suspects { .. } => *since_us = step.at_us,
+                Note::Trusts { .. } => (count, total_us) = (count + 1, total_us + step.at_us - *since_us),
+                _ => {}
+            }
+        }
+    });
+    (count, total_us)
+}
+
+/// Measures the silence needed to reach each phi threshold.
+pub(super) static PHI_SILENCE: Experiment =
+    experiment::DETECTOR_PHI.build(20, || vec![setting::DEVIATION.number(20..=500, 100)], phi_series);
+
+/// Phi thresholds, each with the corresponding number of standard deviations above the mean.
+const THRESHOLDS: [(u64, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
+
+fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let deviation_ms = settings.number(setting::DEVIATION);
+    let series = THRESHOLDS.map(|(phi, deviations)| {
+        let overrides = vec![
+            (lab_setting::MEMBERS.key, "2".to_owned()),
+            (lab_setting::INTERVAL_US.key, SECOND_US.to_string()),
+            (lab_setting::THRESHOLD.key, (10 * phi).to_string()),
+            (lab_setting::DEVIATION_US.key, (deviation_ms * 1_000).to_string()),
+            (lab_setting::PAUSE_US.key, "0".to_owned()),
+            (lab_setting::LOOK_US.key, "2000".to_owned()),
+            (engine::LATENCY_US.key, "1000-1000".to_owned()),
+        ];
+        let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
+        let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, strings::NORMAL);
+        new_series(format!("φ = {phi}"), SampleUnit::Time, statistic, move |seed| {
+            // Crash n2 just after a heartbeat, since the silence is measured from there.
+            let mut run = trial_run(&PHI, &with_base_settings(&overrides), seed, Vec::new());
+            let mut sent_us = 0;
+            // By then the initial estimate has left the window.
+            run.play_with_observer(3 * WARM_UP_US, u64::MAX, |_, step| {
+                if step.timer == Some("next round") && step.node == Some(NodeId::server(2)) {
+                    sent_us = step.at_us;
+                }
+            });
+            let actions = crash_all(sent_us + 500, 2..=2);
+            time_until(&PHI, &overrides, seed, (sent_us + 1_000, actions), has_suspicion)
+        })
+    });
+    Ok(series.into())
+}
+
+/// Measures the number of SWIM periods until a dead member is probed, and the message load.
+pub(super) static PERIODS: Experiment =
+    experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.number(3..=100, 50)], swim_series);
+
+fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let max_members = settings.number(setting::MOST);
+    let sizes = [5, 10].into_iter().filter(|&members| members < max_members).chain([max_members]);
+    let series = sizes.flat_map(|members| {
+        let others = members as f64 - 1.0;
+        let periods = 1.0 / (1.0 - (1.0 - 1.0 / others).powf(others));
+        let mean = |value| ReportedStatistic::with_reference(Statistic::Mean, value, strings::FORMULA);
+        let name = |label: &str| format!("n = {members}, {label}");
+        [
+            new_series(name("periods"), SampleUnit::Count, mean(periods), move |seed| {
+                periods_until_probed(seed, members)
+            }),
+            new_series(name("SWIM: messages"), SampleUnit::Count, mean(2.0), move |seed| {
+                message_load(&SWIM, seed, members)
+            }),
+            new_series(name("heartbeats: messages"), SampleUnit::Count, mean(others), move |seed| {
+                message_load(&HEARTBEAT, seed, members)
+            }),
+        ]
+    });
+    Ok(series.collect())
+}
+
+fn cluster_settings(members: u64) -> SettingOverrides {
+    vec![
+        (lab_setting::MEMBERS.key, members.to_string()),
+        (engine::LATENCY_US.key, "1000-1000".to_owned()),
+        // Pick targets uniformly at random and keep the period constant.
+        (DISABLED_RULES_KEY, "round-robin+local-health".to_owned()),
+    ]
+}
+
+fn periods_until_probed(seed: u64, members: u64) -> TrialSample {
+    let from_us = random_fault_time_us(seed);
+    let dead = NodeId::server(members as u16);
+    let probes_dead =
+        |step: &Step| step.sent.iter().any(|sent| sent.to == dead && sent.body.name() == "Ping");
+    let actions = crash_all(from_us, members as u16..=members as u16);
+    match time_until(&SWIM, &cluster_settings(members), seed, (from_us, actions), probes_dead) {
+        TrialSample::Value(us) => TrialSample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),
+        other => other,
+    }
+}
+
+/// Returns the number of messages per member and interval in a fault-free run.
+fn message_load(variant: &dyn Variant, seed: u64, members: u64) -> TrialSample {
+    const PERIODS: u64 = 10;
+    let mut run = trial_run(variant, &with_base_settings(&cluster_settings(members)), seed, Vec::new());
+    let mut count = 0_u64;
+    run.play_with_observer(SECOND_US + PERIODS * INTERVAL_US, u64::MAX, |_, step| {
+        count += if step.at_us >= SECOND_US { step.sent.len() as u64 } else { 0 };
+    });
+    TrialSample::Value(count as f64 / (members * PERIODS) as f64)
+}

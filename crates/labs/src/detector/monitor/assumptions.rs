@@ -1,0 +1,39 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_protocol::detector::monitor::MonitoringNode;
+use faultscope_sim::FaultKind;
+
+use super::Node;
+use super::model::MonitorModel;
+use super::strings::{self, command_name, setting};
+
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::ONE_FAULT, strings::NOTIFIER_RUNS],
+};
+
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::LONG_SCRAPE_TIMEOUT,
+        holds: |settings| settings.number(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CALL_TIMEOUT,
+        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+    },
+];
+
+impl LabAssumptions for MonitorModel {
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        SETTING_CONSTRAINTS
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let is_service = matches!(node.machine(), Some(MonitoringNode::Service(_)));
+        is_service.then(|| LabFault::temporary(command_name::SLOW, command_name::USUAL)).into_iter().collect()
+    }
+}

@@ -1,0 +1,76 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::detector::monitor::{Monitor, MonitoringNode, SampleStatus};
+use serde_json::{Map, Value, json};
+
+use super::appearance::{CART_ID, DATABASE_ID, SEARCH_ID};
+use crate::detector::monitor::Node;
+use crate::detector::monitor::strings::format_alerts;
+
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(MonitoringNode::Monitor(monitor)) => monitor_state(monitor),
+        Some(MonitoringNode::Notifier(notifier)) => json!({
+            "role": "notifier",
+            "firing": notifier.firing.iter().map(|alert| format_alerts(&[*alert])).collect::<Vec<_>>(),
+            "unwatched": notifier.is_unwatched,
+        }),
+        Some(MonitoringNode::Service(service)) => json!({
+            "role": service_role(node.id),
+            "life": service.generation,
+            "slow": service.is_slow,
+            "ok": service.ok,
+            "failed": service.failed,
+            "open": service.open.len() as u64,
+        }),
+        Some(MonitoringNode::OnCall(on_call)) => json!({
+            "role": "on call",
+            "pages": on_call.pages,
+            "firing": on_call.firing.iter().map(|alert| format_alerts(&[*alert])).collect::<Vec<_>>(),
+            "culprit": on_call.culprit,
+            "unwatched": on_call.is_unwatched,
+        }),
+        None => json!({}),
+    };
+    merge_fields([value])
+}
+
+const fn sample_status_name(value: SampleStatus) -> &'static str {
+    match value {
+        SampleStatus::None => "none",
+        SampleStatus::Fresh => "fresh",
+        SampleStatus::Silent => "silent",
+        SampleStatus::Repeated => "repeated",
+    }
+}
+
+fn monitor_state(monitor: &Monitor) -> Value {
+    let targets: Map<String, Value> = monitor
+        .targets
+        .iter()
+        .map(|(id, record)| (id.to_string(), json!(sample_status_name(record.value))))
+        .collect();
+    let alerts = |fires: bool| -> Vec<String> {
+        let alerts = monitor.alarms.iter().filter(|(_, is_firing)| **is_firing == fires);
+        alerts.map(|(alert, _)| format_alerts(&[*alert])).collect()
+    };
+    json!({
+        "role": "monitor",
+        "targets": targets,
+        "pending": alerts(false),
+        "firing": alerts(true),
+        "culprit": monitor.culprit,
+    })
+}
+
+/// Returns a service's role in traces.
+const fn service_role(id: NodeId) -> &'static str {
+    match id {
+        CART_ID => "cart",
+        SEARCH_ID => "search",
+        DATABASE_ID => "database",
+        _ => "shop",
+    }
+}

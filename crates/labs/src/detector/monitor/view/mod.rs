@@ -1,0 +1,239 @@
+//! The monitoring diagram: the services' call graph, the monitor's table, and the path of an alert to the on-call
+//! engineer.
+
+mod appearance;
+mod fields;
+mod history;
+mod table;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, MonitoringNode, SHOP, SpanStatus};
+use faultscope_scene::{ColorToken, Icon, Rect, Style};
+use faultscope_sim::Status;
+
+use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
+use self::fields::state;
+use self::history::ScrapeHistory;
+use self::table::StatusTable;
+use super::model::MonitorModel;
+use super::strings::{self, alert_title, command, command_name};
+use super::{Node, World};
+use crate::detector::view::heal;
+
+/// The calls between services, from caller to callee.
+const CALLS: [(NodeId, NodeId); 4] =
+    [(SHOP, CART_ID), (SHOP, SEARCH_ID), (CART_ID, DATABASE_ID), (SEARCH_ID, DATABASE_ID)];
+
+impl LabView for MonitorModel {
+    type History = ScrapeHistory;
+
+    const FORMATTERS: Formatters<MonitoringNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<MonitoringNode> = state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} !");
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        name(node.id).get(lang).to_owned()
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let counted = |text: LocalizedText, count: usize| text.fill(lang, &[("count", &count.to_string())]);
+        let alerts = |count: usize, is_unwatched: bool| match count {
+            _ if is_unwatched => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
+            0 => (strings::NO_ALERTS.get(lang).to_owned(), Severity::Normal),
+            _ => (counted(strings::ALERTS_FIRING, count), Severity::Danger),
+        };
+        let (remark, severity) = match node.machine() {
+            Some(MonitoringNode::Monitor(monitor)) => match monitor.culprit {
+                Some(id) => {
+                    (strings::ROOT_CAUSE_IS.fill(lang, &[("service", name(id).get(lang))]), Severity::Danger)
+                }
+                None => alerts(monitor.alarms.values().filter(|is_firing| **is_firing).count(), false),
+            },
+            Some(MonitoringNode::Notifier(notifier)) => alerts(notifier.firing.len(), notifier.is_unwatched),
+            Some(MonitoringNode::OnCall(on_call)) => alerts(on_call.firing.len(), on_call.is_unwatched),
+            Some(MonitoringNode::Service(service)) => match service.failed {
+                _ if service.is_slow => (strings::IS_SLOW.get(lang).to_owned(), Severity::Danger),
+                0 => (counted(strings::SERVED, service.ok as usize), Severity::Normal),
+                failed => (counted(strings::FAILED, failed as usize), Severity::Warn),
+            },
+            None => (String::new(), Severity::Normal),
+        };
+        NodeAppearance {
+            role: name(node.id).get(lang).to_owned(),
+            remark,
+            severity,
+            ..NodeAppearance::default()
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram<'_>) {
+        let mut rest = diagram.area();
+        let is_landscape = rest.width > 1.25 * rest.height && rest.width >= 480.0;
+        let gap = if diagram.is_short() { 14.0 } else { 30.0 };
+        if is_landscape {
+            let services = rest.take_left(0.34 * rest.width);
+            rest.take_left(if diagram.is_wide() { 44.0 } else { 16.0 });
+            draw_services(world, diagram, services, true);
+        } else {
+            draw_services(world, diagram, rest.take_top(0.24 * rest.height), false);
+            rest.take_top(gap);
+        }
+        let mut pipeline = rest.take_bottom(if diagram.is_short() { 56.0 } else { 86.0 });
+        rest.take_bottom(gap);
+        draw_monitor(world, history, diagram, rest);
+        let notifier = pipeline.take_left(0.36 * pipeline.width);
+        pipeline.take_left(if diagram.is_wide() { 50.0 } else { 20.0 });
+        draw_notifier(diagram, notifier);
+        diagram.link(MONITOR_ID, NOTIFIER_ID);
+        for node in world.clients() {
+            draw_on_call(world, diagram, pipeline, node);
+            diagram.link(NOTIFIER_ID, node.id);
+        }
+    }
+
+    /// Labels pages and updates that carry an alert. Calls and scrapes are background traffic.
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let labeled = |firing: &[Alert]| MessageStyle {
+            payload: firing.first().map(|alert| alert_chip(*alert, lang)),
+            ..MessageStyle::labeled(strings::message(message, false))
+        };
+        match message {
+            Message::Page { firing, .. } => labeled(firing),
+            Message::Alarms { firing, .. } if !firing.is_empty() => labeled(firing),
+            _ => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_slow = |node: &Node<'_>| matches!(node.machine(), Some(MonitoringNode::Service(service)) if service.is_slow);
+        let cart = world.node(CART_ID).filter(|cart| !is_slow(cart)).map(|cart| cart.id);
+        vec![
+            Control::crash(strings::CRASH_DATABASE, &world, Some(DATABASE_ID)),
+            Control::command(strings::SLOW_CART, &world, cart, command_name::SLOW),
+            Control::crash(strings::CRASH_MONITOR, &world, Some(MONITOR_ID)),
+            heal(&world, world.servers().filter(is_slow).map(|node| (node.id, command_name::USUAL))),
+        ]
+    }
+
+    /// Returns the number of firing alerts.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let notifier = world.node(NOTIFIER_ID).and_then(Node::machine);
+        if let Some(MonitoringNode::Notifier(notifier)) = notifier { notifier.firing.len() as u64 } else { 0 }
+    }
+}
+
+/// Draws the call graph from top to bottom or from left to right. Calls that failed in the shop's last three
+/// requests, one for each route, are red.
+fn draw_services(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, is_vertical: bool) {
+    let title = if is_vertical { diagram.localize(strings::SERVICES) } else { "" };
+    let inside = diagram.widgets(None).zone(rect, title, Tint::Neutral);
+    let tiers: [&[NodeId]; 3] = [&[SHOP], &[CART_ID, SEARCH_ID], &[DATABASE_ID]];
+    for (depth, ids) in tiers.into_iter().enumerate() {
+        for (index, &id) in ids.iter().enumerate() {
+            let rect = match is_vertical {
+                true => inside.row(depth, 3, 40.0).column(index, ids.len(), 12.0).centered(130.0, 64.0),
+                false => inside.column(depth, 3, 20.0).row(index, ids.len(), 6.0).centered(130.0, 56.0),
+            };
+            let icon = if id == DATABASE_ID { Icon::Cylinder } else { Icon::Server };
+            let is_slow =
+                matches!(machine(world, id), Some(MonitoringNode::Service(service)) if service.is_slow);
+            let tint = if is_slow { Tint::Danger } else { Tint::Neutral };
+            let style = NodeStyle { icon: Some(icon), tint, ..diagram.node_style(id, NodeShape::Box) };
+            draw_with_status(diagram, id, rect, style);
+        }
+    }
+    let traces = match machine(world, SHOP) {
+        Some(MonitoringNode::Service(shop)) => &shop.traces[..],
+        _ => &[],
+    };
+    for (caller, callee) in CALLS {
+        let mut calls = traces.iter().rev().take(3).flat_map(|trace| trace.windows(2));
+        let has_failed =
+            calls.any(|spans| (spans[1].0, spans[0].0) == (caller, callee) && spans[0].1 != SpanStatus::Ok);
+        let style = match has_failed {
+            _ if machine(world, caller).is_none() => Style::stroke(ColorToken::Link, 1.25),
+            true => Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0),
+            false => Style::stroke(Tint::owner(0).fill(), 7.0),
+        };
+        diagram.styled_link(caller, callee, style);
+    }
+}
+
+fn machine(world: World<'_>, id: NodeId) -> Option<&MonitoringNode> {
+    world.node(id).and_then(Node::machine)
+}
+
+/// Draws a box whose status goes below its header if there is space.
+fn draw_with_status(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, mut style: NodeStyle) {
+    let status = if rect.height >= 50.0 { std::mem::take(&mut style.status) } else { String::new() };
+    let inside = diagram.node(id, rect, &style);
+    diagram.widgets(id).text(inside, &status, font::BODY, style.status_tint.text());
+}
+
+fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+    let mut style = NodeStyle { icon: Some(Icon::Eye), ..diagram.node_style(MONITOR_ID, NodeShape::Box) };
+    let (Some(MonitoringNode::Monitor(monitor)), Some(params)) = (machine(world, MONITOR_ID), world.params())
+    else {
+        diagram.node(MONITOR_ID, rect, &style);
+        return;
+    };
+    let is_healthy = |id: &NodeId| matches!(machine(world, *id), Some(MonitoringNode::Service(service)) if !service.is_slow);
+    if let Some(id) = monitor.culprit.filter(is_healthy).filter(|_| diagram.violation("root-cause").is_some())
+    {
+        style.status =
+            strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
+    }
+    let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
+    StatusTable { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
+}
+
+fn draw_notifier(diagram: &mut Diagram<'_>, rect: Rect) {
+    let style = NodeStyle { icon: Some(Icon::FanOut), ..diagram.node_style(NOTIFIER_ID, NodeShape::Box) };
+    draw_with_status(diagram, NOTIFIER_ID, rect, style);
+}
+
+/// Draws the alerts of the last page, and marks an outage that they omit.
+fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
+    let (lang, mut style) = (diagram.lang(), diagram.node_style(node.id, NodeShape::Box));
+    if rect.width < 260.0 {
+        diagram.localize(strings::ON_CALL_SHORT).clone_into(&mut style.name);
+    }
+    let Some(MonitoringNode::OnCall(on_call)) = node.machine() else {
+        diagram.node(node.id, rect, &style);
+        return;
+    };
+    let is_unreported = |id: &NodeId| {
+        world.node(*id).is_some_and(|service| service.status == Status::Down)
+            && !on_call.firing.contains(&(AlertKind::Down, *id))
+    };
+    let is_missed =
+        !on_call.is_unwatched && [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].iter().any(is_unreported);
+    if is_missed && !diagram.options.is_question_open {
+        let (status, tint) = match diagram.violation("on-call-knows") {
+            Some(_) => (strings::OUTAGE_MISSED, Tint::Danger),
+            None => (strings::UNAWARE, Tint::Warn),
+        };
+        (style.status, style.status_tint, style.tint) = (status.get(lang).to_owned(), tint, tint);
+    }
+    let inside = diagram.node(node.id, rect, &style);
+    let chips: Vec<Chip> = on_call.firing.iter().map(|alert| alert_chip(*alert, lang)).collect();
+    diagram.widgets(node.id).chips(inside, &chips);
+}
+
+fn alert_chip((kind, id): Alert, lang: Lang) -> Chip {
+    let values = [("service", name(id).get(lang)), ("alert", alert_title(kind).get(lang))];
+    Chip::new(strings::ALERT_ON.fill(lang, &values), Tint::Danger)
+}

@@ -1,0 +1,159 @@
+//! The failure detectors' diagrams.
+//!
+//! The heartbeat, ping and phi accrual diagrams show the members' actual state beside one observer's evidence
+//! and verdicts. SWIM has no single observer, so it shows a circle of members and all their membership lists.
+
+mod evidence;
+mod fields;
+pub(super) mod history;
+mod lanes;
+mod swim;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
+use faultscope_sim::{Action, Status};
+
+use self::history::{OBSERVER, Observations};
+use super::model::DetectorModel;
+use super::query::{self, healthy_members, suspected_or_faulty_peers};
+use super::strings::{self, command, command_name};
+use super::{Node, World};
+
+impl LabView for DetectorModel {
+    type History = Observations;
+
+    const FORMATTERS: Formatters<Member> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Member> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("{epoch} ?");
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let role = strings::MEMBER.get(lang).to_owned();
+        let Some(member) = node.machine() else {
+            return NodeAppearance { role, ..NodeAppearance::default() };
+        };
+        let distrusted = member.peers.iter().filter(|(_, peer)| peer.status != PeerStatus::Trusted);
+        let suspects: Vec<NodeId> = distrusted.map(|(id, _)| *id).collect();
+        let (remark, severity) = match host_fault(node) {
+            Some((fault, severity)) => (fault.get(lang).to_owned(), severity),
+            None if suspects.is_empty() => (strings::TRUSTS_ALL.get(lang).to_owned(), Severity::Normal),
+            None => {
+                (list_or_count(&suspects, strings::SUSPECTS, strings::SUSPECTS_MANY, lang), Severity::Warn)
+            }
+        };
+        NodeAppearance { role, remark, severity, ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
+        match world.params() {
+            Some(params) if params.method != DetectionMethod::Swim => {
+                lanes::draw(world, params, history, diagram);
+            }
+            _ => swim::draw(world, diagram),
+        }
+    }
+
+    /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(message, false));
+        if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
+            return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };
+        }
+        let observer = if matches!(message, Message::Ping { .. } | Message::Syn { .. }) { from } else { to };
+        if observer == OBSERVER { style } else { MessageStyle::background() }
+    }
+
+    /// Returns buttons that each inject a fault into the last healthy member other than the observer, and one that
+    /// heals.
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_undisturbed = |id: &NodeId| {
+            *id != OBSERVER
+                && !world.is_partitioned(*id, OBSERVER)
+                && world.node(*id).is_some_and(|node| node.status == Status::Up)
+        };
+        let target = healthy_members(world).map(|(id, _)| id).filter(is_undisturbed).last();
+        // Only a ping can be answered by the kernel, so only there does a hang differ from a freeze.
+        let stall = match world.params().map(|params| params.method) {
+            Some(DetectionMethod::Ping) => {
+                Control::command(strings::HANG_MEMBER, &world, target, command_name::HANG)
+            }
+            _ => Control::button(strings::FREEZE_MEMBER, target.map(Action::Pause)),
+        };
+        let members = world.servers().filter_map(|node| Some((node.id, node.machine()?)));
+        let repairs = members.flat_map(|(id, member)| {
+            [(member.hangs, command_name::WAKE), (member.is_unplugged, command_name::PLUG)]
+                .into_iter()
+                .filter_map(move |(is_needed, command)| is_needed.then_some((id, command)))
+        });
+        vec![
+            Control::crash(strings::CRASH_MEMBER, &world, target),
+            stall,
+            Control::partition(strings::ISOLATE_MEMBER, &world, target.into_iter().collect()),
+            heal(&world, repairs),
+        ]
+    }
+
+    /// Returns the number of suspected members.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let mut suspects = VecSet::new();
+        for id in healthy_members(world).flat_map(|(_, member)| suspected_or_faulty_peers(member)) {
+            suspects.insert(id);
+        }
+        world.servers().filter(|node| suspects.contains(&node.id)).count() as u64
+    }
+
+    fn may_change_epoch(&self, step: &faultscope_sim::Step) -> bool {
+        query::may_change_suspicions(step)
+    }
+}
+
+/// Returns the *Heal* button, extended with commands that undo the faults which the protocol models itself.
+pub(super) fn heal(
+    world: &faultscope_sim::World,
+    commands: impl Iterator<Item = (NodeId, &'static str)>,
+) -> Control {
+    let mut control = Control::heal(world);
+    if let ControlKind::Button(actions) = &mut control.kind {
+        actions.extend(
+            commands.map(|(node, command)| Action::Command { node, tokens: vec![command.to_owned()] }),
+        );
+    }
+    control
+}
+
+/// The largest number of members that are listed by id rather than counted.
+const MAX_LISTED: usize = 3;
+
+/// Returns the label and severity of the fault on a member's host, if there is one.
+fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
+    match node.machine() {
+        None if node.status == Status::Down => Some((strings::CRASHED, Severity::Danger)),
+        _ if node.status == Status::Paused => Some((strings::FROZEN, Severity::Warn)),
+        Some(member) if member.hangs => Some((strings::HUNG, Severity::Danger)),
+        Some(member) if member.is_unplugged => Some((strings::UNPLUGGED, Severity::Danger)),
+        _ => None,
+    }
+}
+
+/// Fills `few` with the ids as `{who}` or, if there are too many, `many` with their `{count}`.
+fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, lang: Lang) -> String {
+    if ids.len() > MAX_LISTED {
+        return many.fill(lang, &[("count", &ids.len().to_string())]);
+    }
+    few.fill(lang, &[("who", &ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))])
+}

@@ -1,0 +1,128 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_protocol::election::Variant as Algorithm;
+use faultscope_sim::FaultKind;
+
+use super::model::ElectionModel;
+use super::strings::{self, setting};
+
+/// The tutorials state no assumptions.
+pub(super) const TUTORIAL_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::WITHOUT_CLIENTS,
+    max_down_percent: 40,
+    other: &[strings::NO_ASSUMPTIONS],
+};
+
+/// The bully algorithm needs accurate failure detection: a slow node leads to a second leader.
+pub(super) const BULLY_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &[FaultKind::Crash, FaultKind::Clock],
+    max_down_percent: 40,
+    other: &[strings::SYNCHRONY, strings::NETWORK_WHOLE, strings::SILENT_IS_DEAD],
+};
+
+/// The ring tolerates only delays: one lost message or crashed node stalls the election.
+pub(super) const RING_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &[
+        FaultKind::Pause,
+        FaultKind::Latency,
+        FaultKind::SlowDisk,
+        FaultKind::SlowProcessor,
+        FaultKind::Clock,
+    ],
+    max_down_percent: 0,
+    other: &[strings::LINKS_KEEP_ORDER, strings::NOBODY_CRASHES],
+};
+
+/// The coordination service tolerates every kind of fault.
+pub(super) const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::WITHOUT_CLIENTS,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS, strings::EPOCHS_CHECKED],
+};
+
+const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_HEARTBEATS,
+    holds: |settings| {
+        settings.number(setting::DETECT_US)
+            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+    },
+};
+
+const BULLY_CONSTRAINTS: &[SettingConstraint] = &[
+    FREQUENT_HEARTBEATS,
+    SettingConstraint {
+        description: strings::LONG_ANSWER_TIMEOUT,
+        holds: |settings| settings.number(setting::ANSWER_US) > settings.round_trip_us(),
+    },
+];
+
+const RING_CONSTRAINTS: &[SettingConstraint] = &[
+    FREQUENT_HEARTBEATS,
+    SettingConstraint {
+        description: strings::LONG_RING_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::DETECT_US)
+                > settings.number(setting::PARTICIPANTS) * settings.round_trip_us()
+        },
+    },
+];
+
+const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::FREQUENT_PINGS,
+        // A client assumes that an acknowledged ping was sent a whole interval ago, and the next
+        // acknowledgement takes another interval.
+        holds: |settings| {
+            settings.number(setting::SESSION_TIMEOUT_US)
+                > 2 * settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::LONG_SERVICE_TIMEOUT,
+        holds: |settings| {
+            settings.range(setting::SERVICE_ELECTION_US).0
+                > settings.number(setting::SERVICE_HEARTBEAT_US) + settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::RANDOM_SERVICE_TIMEOUT,
+        holds: |settings| {
+            settings.number(setting::SERVICE_SERVERS) == 1
+                || settings.range(setting::SERVICE_ELECTION_US).1
+                    - settings.range(setting::SERVICE_ELECTION_US).0
+                    > settings.range(engine::LATENCY_US).1
+        },
+    },
+];
+
+impl LabAssumptions for ElectionModel {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let params = self.params(settings);
+        let service = &params.service;
+        let timeouts_us = [params.collect_us, params.detect_us, params.answer_us, params.coordinator_us]
+            .iter()
+            .sum::<u64>();
+        let waits_us = if self.algorithm.uses_service() {
+            service.session_timeout_us
+                + service.election_timeout_us.1
+                + service.ping_us
+                + service.retry_us * 4
+        } else {
+            timeouts_us
+                + settings.range(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
+        };
+        waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        match self.algorithm {
+            Algorithm::Bully => BULLY_CONSTRAINTS,
+            Algorithm::Ring => RING_CONSTRAINTS,
+            Algorithm::Znode | Algorithm::ZnodeSameWord => SERVICE_CONSTRAINTS,
+            Algorithm::RandomMax => &[],
+        }
+    }
+}

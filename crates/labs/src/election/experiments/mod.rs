@@ -1,0 +1,229 @@
+//! Experiments that compare message counts of the classic algorithms, and the tie rate of the naive one, with
+//! known formulas.
+
+pub(super) mod takeover;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::experiment::{
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{Setting, Settings, engine};
+use faultscope_sim::Action;
+use strings::{experiment, setting};
+
+use super::strings::setting as lab_setting;
+use super::{BULLY, RANDOM_MAX, RING, query};
+
+mod strings {
+    include!(concat!(env!("OUT_DIR"), "/election/experiments.rs"));
+}
+
+/// The duration of a trial: long enough for any election, and shorter than the followers' timeouts.
+const TRIAL_DURATION_US: u64 = 5_000_000;
+/// A timeout that never expires within a trial.
+const NEVER_US: u64 = 10_000_000;
+/// The one-way latency of all messages, in microseconds.
+const LATENCY_US: u64 = 1_000;
+
+fn max_nodes_setting(default: u64) -> Setting {
+    setting::NODES.number(3..=100, default)
+}
+
+/// Returns the cluster sizes to measure, ending with `max`.
+fn cluster_sizes(max: u64) -> Vec<u64> {
+    let mut sizes: Vec<u64> = [3, 5, 10, 20, 50].into_iter().filter(|&nodes| nodes < max).collect();
+    sizes.push(max);
+    sizes
+}
+
+fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
+    vec![ReportedStatistic {
+        statistic: Statistic::Mean,
+        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
+    }]
+}
+
+/// Returns settings that leave the algorithm as the only source of randomness.
+fn deterministic_settings(nodes: u64) -> SettingOverrides {
+    vec![
+        (lab_setting::PARTICIPANTS.key, nodes.to_string()),
+        (engine::LATENCY_US.key, format!("{LATENCY_US}-{LATENCY_US}")),
+        (engine::DISK_US.key, "0-0".to_owned()),
+        (lab_setting::HEARTBEAT_US.key, NEVER_US.to_string()),
+        (lab_setting::DETECT_US.key, NEVER_US.to_string()),
+    ]
+}
+
+/// Counts the sent messages of the given kinds. The sample is censored if messages are still in flight at the
+/// end.
+fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
+    let mut count = 0_u32;
+    run.play_with_observer(TRIAL_DURATION_US, u64::MAX, |_, step| {
+        count += step.sent.iter().filter(|sent| kinds.contains(&sent.body.name())).count() as u32;
+    });
+    let is_quiescent = run.head().world.messages_in_flight().next().is_none();
+    if is_quiescent { TrialSample::Value(f64::from(count)) } else { TrialSample::Censored(f64::from(count)) }
+}
+
+/// Measures the number of messages that the bully algorithm sends after the highest node crashes.
+pub(super) static BULLY_MESSAGES: Experiment =
+    experiment::BULLY_MESSAGES.build(2, || vec![max_nodes_setting(20)], all_bully_series);
+
+fn all_bully_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let mut all_series = Vec::new();
+    for nodes in cluster_sizes(settings.number(setting::NODES)) {
+        let n = nodes as f64;
+        let lowest = [
+            ("ELECTION", n * (n - 1.0) / 2.0),
+            ("OK", (n - 1.0) * (n - 2.0) / 2.0),
+            ("COORDINATOR", n - 2.0),
+        ];
+        all_series.extend(lowest.map(|(kind, value)| bully_series(nodes, 1, kind, value)));
+        let second = [("ELECTION", 1.0), ("COORDINATOR", n - 2.0)];
+        all_series.extend(second.map(|(kind, value)| bully_series(nodes, nodes - 1, kind, value)));
+    }
+    Ok(all_series)
+}
+
+fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> TrialSeries {
+    TrialSeries {
+        name: format!("n = {nodes}, n{initiator}: {kind}"),
+        measure: SampleUnit::Count,
+        statistics: mean_with_reference(value),
+        trial: Box::new(move |seed| {
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push((lab_setting::START.key, lab_setting::Start::Settled.id().to_owned()));
+            overrides.push((lab_setting::COORDINATOR_US.key, NEVER_US.to_string()));
+            let node = |number: u64| NodeId::server(number as u16);
+            let crash = Action::Crash { node: node(nodes), keep: 0 };
+            let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
+            let actions = vec![after_boots(nodes, 0, crash), after_boots(nodes, 1, elect)];
+            count_messages(trial_run(&BULLY, &overrides, seed, actions), &[kind])
+        }),
+    }
+}
+
+/// Measures the number of `ELECTION` hops in the Chang–Roberts algorithm.
+pub(super) static RING_ELECTION_MESSAGES: Experiment =
+    experiment::RING_ELECTION_MESSAGES.build(500, || vec![max_nodes_setting(50)], all_ring_series);
+
+fn all_ring_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let mut all_series = Vec::new();
+    for nodes in cluster_sizes(settings.number(setting::NODES)) {
+        let n = nodes as f64;
+        let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
+        let orders =
+            [("drawn", n * harmonic), ("ascending", 2.0 * n - 1.0), ("descending", n * (n + 1.0) / 2.0)];
+        all_series.extend(orders.map(|(order, value)| ring_series(nodes, order, value)));
+    }
+    Ok(all_series)
+}
+
+fn ring_series(nodes: u64, order: &'static str, value: f64) -> TrialSeries {
+    TrialSeries {
+        name: format!("n = {nodes}, {order}"),
+        measure: SampleUnit::Count,
+        statistics: mean_with_reference(value),
+        trial: Box::new(move |seed| {
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push((lab_setting::ORDER.key, order.to_owned()));
+            count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
+        }),
+    }
+}
+
+/// Measures the probability of a tie for the highest random number.
+pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.build(
+    4_000,
+    || vec![setting::NUMBERS.number(1..=10_000, 10)],
+    all_tie_series,
+);
+
+fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let numbers = settings.number(setting::NUMBERS);
+    let series = |nodes: u64| TrialSeries {
+        name: format!("n = {nodes}, M = {numbers}"),
+        measure: SampleUnit::Fraction,
+        statistics: mean_with_reference(tie_probability(nodes, numbers)),
+        trial: Box::new(move |seed| {
+            let mut overrides = deterministic_settings(nodes);
+            overrides.push((lab_setting::NUMBERS.key, numbers.to_string()));
+            let mut run = trial_run(&RANDOM_MAX, &overrides, seed, Vec::new());
+            run.play_until(TRIAL_DURATION_US, u64::MAX);
+            let participants = query::participants((&run.head().world).into());
+            let leaders = participants.filter_map(query::leader_view).filter(|view| view.is_leader).count();
+            TrialSample::Value(f64::from(u8::from(leaders > 1)))
+        }),
+    };
+    Ok([2, 3, 5, 10, 20].map(series).into())
+}
+
+/// Returns the probability that the maximum of `nodes` uniform samples from 1 to `numbers` is not unique.
+fn tie_probability(nodes: u64, numbers: u64) -> f64 {
+    let (n, max) = (nodes as f64, numbers as f64);
+    let unique_max = (1..=numbers).map(|number| {
+        let below = (number - 1) as f64 / max;
+        (1..nodes).fold(n / max, |probability, _| probability * below)
+    });
+    1.0 - unique_max.sum::<f64>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tie_probability_matches_known_values() {
+        let known = [(3, 10, 0.145), (5, 10, 0.2333), (5, 100, 0.0248), (10, 10, 0.4257), (10, 1_000, 0.005)];
+        for (nodes, numbers, probability) in known {
+            assert!((tie_probability(nodes, numbers) - probability).abs() < 1e-4, "{nodes} {numbers}");
+        }
+    }
+
+    #[test]
+    fn deterministic_counts_match_formulas() {
+        for nodes in [4, 7, 13, 31, 60] {
+            let mut settings = Settings::defaults(&[max_nodes_setting(7)]);
+            settings.set(setting::NODES.key, faultscope_framework::lab::schema::SettingValue::Number(nodes));
+            let exact = all_bully_series(&settings).unwrap().into_iter();
+            let ring = all_ring_series(&settings)
+                .unwrap()
+                .into_iter()
+                .filter(|series| !series.name.contains("drawn"));
+            let largest = format!("n = {nodes},");
+            for series in exact.chain(ring).filter(|series| series.name.starts_with(&largest)) {
+                let expected = series.statistics[0].reference.map(|expected| expected.value);
+                assert_eq!((series.trial)(1), TrialSample::Value(expected.unwrap()), "{}", series.name);
+            }
+        }
+    }
+
+    #[test]
+    fn random_results_match_formulas() {
+        let ties = [1, 2, 7, 33, 150].map(|numbers| {
+            let mut settings = Settings::defaults(&(RANDOM_MAX_TIES.settings)());
+            settings
+                .set(setting::NUMBERS.key, faultscope_framework::lab::schema::SettingValue::Number(numbers));
+            all_tie_series(&settings).unwrap()
+        });
+        let rings = [4, 6, 9, 15, 24].map(|nodes| {
+            vec![ring_series(nodes, "drawn", {
+                nodes as f64 * (1..=nodes).map(|k| 1.0 / k as f64).sum::<f64>()
+            })]
+        });
+        for series in ties.into_iter().chain(rings).flatten() {
+            let samples: Vec<f64> = (0..300).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+            let expected = series.statistics[0].reference.unwrap().value;
+            let mean = samples.iter().sum::<f64>() / 300.0;
+            // The variance about the expected value is known for a proportion and estimated otherwise.
+            let measured =
+                samples.iter().map(|sample| (sample - expected) * (sample - expected)).sum::<f64>() / 300.0;
+            let variance =
+                if series.measure == SampleUnit::Fraction { expected * (1.0 - expected) } else { measured };
+            let tolerance = 4.5 * (variance / 300.0).sqrt() + 1e-9;
+            assert!((mean - expected).abs() <= tolerance, "{}: {mean} {expected}", series.name);
+        }
+    }
+}

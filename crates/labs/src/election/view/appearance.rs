@@ -1,0 +1,69 @@
+//! Summaries of nodes: each participant's role, and the leader that it follows or the event that it is
+//! waiting for.
+
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Phase};
+
+use crate::coordination::view::znode_label;
+use crate::election::query::leader_view;
+use crate::election::{Node, strings};
+
+/// Returns the parts that all algorithms share: role, leader and epoch.
+pub(super) fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some(view) = leader_view(node) else { return NodeAppearance::default() };
+    let (role, remark, outline) = match view.leader.filter(|leader| *leader != node.id) {
+        _ if view.is_leader => (strings::LEADER, String::new(), Outline::Thick),
+        Some(leader) => {
+            (strings::FOLLOWER, strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]), Outline::Plain)
+        }
+        None => (strings::CANDIDATE, String::new(), Outline::Tentative),
+    };
+    let has_epoch = view.leader.is_some() || view.epoch > 1;
+    let epoch = if has_epoch { u64::from(view.epoch) } else { 0 };
+    NodeAppearance {
+        role: role.get(lang).to_owned(),
+        remark,
+        outline,
+        epoch,
+        epoch_label: if epoch > 0 { epoch_label(epoch) } else { String::new() },
+        timer_arc: Some("leader timeout"),
+        ..NodeAppearance::default()
+    }
+}
+
+pub(super) fn epoch_label(epoch: u64) -> String {
+    format!("E{epoch}")
+}
+
+pub(super) fn bully_appearance(bully: &Bully, base: NodeAppearance, lang: Lang) -> NodeAppearance {
+    let (role, remark, timer) = match bully.phase {
+        Phase::Follower | Phase::Leader => return base,
+        Phase::Idle => return NodeAppearance { role: strings::IDLE.get(lang).to_owned(), ..base },
+        Phase::Listening => (strings::WAITING, strings::RESTARTED, "leader timeout"),
+        Phase::Electing => (strings::CANDIDATE, strings::AWAITS_OK, "answer timeout"),
+        Phase::Waiting => (strings::WAITING, strings::GOT_OK, "coordinator timeout"),
+    };
+    let (role, remark) = (role.get(lang).to_owned(), remark.get(lang).to_owned());
+    NodeAppearance { role, remark, timer_arc: Some(timer), severity: Severity::Warn, ..base }
+}
+
+pub(super) fn candidate_appearance(
+    candidate: &Candidate,
+    base: NodeAppearance,
+    lang: Lang,
+) -> NodeAppearance {
+    let warning = |text: LocalizedText| (text.get(lang).to_owned(), Severity::Warn);
+    let (remark, severity) = match (candidate.step, &candidate.watching) {
+        (CandidatePhase::Joining, _) => warning(strings::JOINING),
+        (CandidatePhase::Doubting, _) => warning(strings::IN_DOUBT),
+        (CandidatePhase::Leading, _) => {
+            (strings::EPOCH.fill(lang, &[("epoch", &candidate.epoch.to_string())]), Severity::Normal)
+        }
+        (CandidatePhase::Following, Some(watched)) => {
+            (strings::WATCHES.fill(lang, &[("znode", &znode_label(watched))]), Severity::Normal)
+        }
+        (CandidatePhase::Looking | CandidatePhase::Following, _) => warning(strings::CHECKING),
+    };
+    NodeAppearance { remark, severity, remark_is_input: true, timer_arc: Some("session lease"), ..base }
+}

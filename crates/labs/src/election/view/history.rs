@@ -1,0 +1,103 @@
+//! Records the latest election for the diagram: its messages, how far each id has travelled around the ring,
+//! and which candidates the last znode deletion notified.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
+use faultscope_protocol::election::{Election, Message, Note};
+
+use crate::election::{Step, World};
+
+/// The progress of one id around the ring.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct IdProgress {
+    /// The node that owns the id.
+    pub(super) origin: NodeId,
+    pub(super) id: u32,
+    /// The number of links that the id has crossed.
+    pub(super) hops: u16,
+    pub(super) is_discarded: bool,
+}
+
+/// A summary of the latest election.
+#[derive(Clone, Debug, Default)]
+pub(in crate::election) struct History {
+    /// The highest epoch in which an election message has been sent.
+    pub(super) epoch: u32,
+    /// The number of `ELECTION` messages sent in that epoch.
+    pub(super) elections: u32,
+    /// The number of `OK` messages sent in that epoch.
+    pub(super) oks: u32,
+    /// The number of `COORDINATOR` or `ELECTED` messages sent in that epoch.
+    pub(super) announcements: u32,
+    /// The ids sent around the ring in that epoch, at most one per node.
+    pub(super) trails: Vec<IdProgress>,
+    /// The random number that each node last drew, which a crashed node has forgotten.
+    pub(super) numbers: VecMap<NodeId, u32>,
+    /// The last deleted znode that was being watched.
+    deleted_path: String,
+    /// The candidates that were notified of its deletion.
+    pub(super) woken: VecSet<NodeId>,
+}
+
+impl History {
+    /// Resets the history if `epoch` is new, and returns whether `epoch` is the latest.
+    fn enter(&mut self, epoch: u32) -> bool {
+        if epoch > self.epoch {
+            *self = Self { epoch, ..Self::default() };
+        }
+        epoch == self.epoch
+    }
+
+    fn record_note(&mut self, node: NodeId, note: &Note) {
+        match *note {
+            Note::Drew { number } => _ = self.numbers.insert(node, number),
+            Note::StartedRing { epoch, id } if self.enter(epoch) => {
+                self.trails.retain(|trail| trail.origin != node);
+                self.trails.push(IdProgress { origin: node, id, hops: 0, is_discarded: false });
+            }
+            Note::Service(ServiceNote::WatchFired {
+                client,
+                ref path,
+                change: WatchedChange::Deleted,
+                ..
+            }) => {
+                if *path != self.deleted_path {
+                    (self.deleted_path, self.woken) = (path.clone(), VecSet::new());
+                }
+                self.woken.insert(client);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl faultscope_sim::History<Election> for History {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(node) = step.node else { return };
+        for note in step.notes() {
+            self.record_note(node, note);
+        }
+        for sent in step.sent() {
+            let count = match *sent.body {
+                Message::Election { epoch, .. } if self.enter(epoch) => &mut self.elections,
+                Message::Ok { epoch } if self.enter(epoch) => &mut self.oks,
+                Message::Coordinator { epoch } | Message::Elected { epoch, .. } if self.enter(epoch) => {
+                    &mut self.announcements
+                }
+                _ => continue,
+            };
+            *count = count.saturating_add(1);
+        }
+        if let Some(&Message::Election { epoch, id }) = step.delivered()
+            && epoch == self.epoch
+            && let Some(trail) = self.trails.iter_mut().find(|trail| trail.id == id)
+        {
+            // Measure the distance instead of counting deliveries, which duplicates would inflate.
+            let count = world.servers().len() as u16;
+            trail.hops =
+                trail.hops.max((node.number() + count - 1).saturating_sub(trail.origin.number()) % count + 1);
+            trail.is_discarded |= step.notes().any(|note| matches!(note, Note::Swallowed { .. }));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! The diagram: a headline that names the leader, above an algorithm-specific view of the nodes.
+//!
+//! Each node is drawn in the colour of the node that it considers leader, so split brain shows as two colours.
+
+mod appearance;
+mod columns;
+mod common;
+mod fields;
+mod history;
+mod ring;
+#[cfg(test)]
+mod tests;
+mod znodes;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
+use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::{Action, Status};
+
+use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
+use self::common::own_tint;
+use self::history::History;
+use super::model::ElectionModel;
+use super::query::{leader_view, leaders, participants};
+use super::strings::{self, command};
+use super::{Node, World};
+use crate::coordination::view::{message_style, server_appearance};
+
+impl LabView for ElectionModel {
+    type History = History;
+
+    const FORMATTERS: Formatters<Election> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Election> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = appearance::epoch_label;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        if node.role() == PARTICIPANT { String::new() } else { strings::SERVER.get(lang).to_owned() }
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let base = || base_appearance(node, lang);
+        match node.machine() {
+            None => NodeAppearance::default(),
+            Some(Election::RandomMax(machine)) if !machine.has_decided => {
+                NodeAppearance { timer_arc: Some("collect timeout"), ..base() }
+            }
+            Some(Election::RandomMax(_) | Election::Ring(_)) => base(),
+            Some(Election::Bully(bully)) => bully_appearance(bully, base(), lang),
+            Some(Election::Candidate(candidate)) => candidate_appearance(candidate, base(), lang),
+            Some(Election::Service(server)) => server_appearance(server, strings::SERVICE_LEADER, lang),
+        }
+    }
+
+    /// Draws the whole diagram.
+    fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
+        let algorithm = self.algorithm;
+        let mut area = diagram.area();
+        // The ring is as wide as it is high, which leaves space for a panel at its side.
+        let (headline, counts) = if algorithm == Algorithm::Ring && area.width >= area.height + 200.0 {
+            let mut panel = area.take_left((area.width - area.height - 160.0).clamp(170.0, 210.0));
+            (panel.take_top(76.0), panel.take_top(70.0))
+        } else if diagram.is_wide() {
+            let mut band = area.take_top(50.0);
+            let counts = band.take_right(290.0);
+            (band, counts)
+        } else {
+            (area.take_top(28.0), area.take_top(22.0))
+        };
+        draw_headline(world, diagram, headline);
+        match algorithm {
+            Algorithm::Bully => {
+                let sent = [
+                    ("ELECTION", history.elections),
+                    ("OK", history.oks),
+                    ("COORDINATOR", history.announcements),
+                ];
+                draw_counts(diagram, counts, history.epoch, &sent);
+                columns::draw(world, history, diagram, area);
+            }
+            Algorithm::RandomMax => columns::draw(world, history, diagram, area),
+            Algorithm::Ring => {
+                let sent = [("ELECTION", history.elections), ("ELECTED", history.announcements)];
+                draw_counts(diagram, counts, history.epoch, &sent);
+                ring::draw(world, history, diagram, area);
+            }
+            Algorithm::Znode | Algorithm::ZnodeSameWord => {
+                znodes::draw_woken(history, diagram, counts);
+                znodes::draw(world, diagram, area);
+            }
+        }
+    }
+
+    /// Styles a message. An id or number has the colour of its owner.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, _): (NodeId, NodeId),
+        message: &Message,
+        _: Lang,
+    ) -> MessageStyle {
+        let named = MessageStyle::labeled(faultscope_core::Message::name(message));
+        let owned = |label: String, owner: NodeId| Chip::new(label, own_tint(world, owner));
+        match *message {
+            Message::Number { value } => named.with_payload(owned(value.to_string(), from)),
+            Message::Election { id, .. }
+                if world.params().is_some_and(|params| params.variant == Algorithm::Ring) =>
+            {
+                let has_id = |machine: &Election| matches!(machine, Election::Ring(ring) if ring.id == id);
+                let owner = participants(world).find(|node| node.machine().is_some_and(has_id));
+                let tint = owner.map_or(Tint::Neutral, |owner| own_tint(world, owner.id));
+                named.with_payload(Chip::new(strings::short_ring_id(id).to_string(), tint))
+            }
+            Message::Election { .. } | Message::Ok { .. } | Message::Hello { .. } => named,
+            Message::Coordinator { .. } => named.with_payload(owned(from.to_string(), from)),
+            Message::Elected { leader, .. } => named.with_payload(owned(leader.to_string(), leader)),
+            Message::Heartbeat { leader, .. } => {
+                MessageStyle::background().with_payload(owned(String::new(), leader))
+            }
+            Message::Service(ref message) => message_style(message),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let algorithm = self.algorithm;
+        let running = || participants(world).filter(|node| node.status == Status::Up);
+        let is_running = |id: NodeId| running().any(|node| node.id == id);
+        let leader = leaders(world).max_by_key(|&(id, epoch)| (is_running(id), epoch)).map(|(id, _)| id);
+        // ZooKeeper's candidates talk only to the service, so the partition that matters cuts the leader off from it.
+        let side = match running().count() {
+            _ if algorithm.uses_service() => leader.into_iter().collect(),
+            0 | 1 => Vec::new(),
+            count => running().take(count.div_ceil(2)).map(|node| node.id).collect(),
+        };
+        // After healing, a ring stays without a leader until a node that knows the latest epoch starts an election.
+        let third = if algorithm == Algorithm::Ring {
+            let starter = running().max_by_key(|node| leader_view(*node).map(|view| view.epoch));
+            Control::command(strings::START_ELECTION, &world, starter.map(|node| node.id), "elect")
+        } else {
+            Control::button(strings::FREEZE_LEADER, leader.filter(|&id| is_running(id)).map(Action::Pause))
+        };
+        vec![
+            Control::crash(strings::CRASH_LEADER, &world, leader),
+            Control::partition(strings::PARTITION_NETWORK, &world, side),
+            third,
+            Control::heal(&world),
+        ]
+    }
+
+    /// Returns the highest epoch known to any participant.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        participants(world).filter_map(leader_view).map(|view| u64::from(view.epoch)).max().unwrap_or(0)
+    }
+}
+
+fn draw_headline(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let lang = diagram.lang();
+    let is_running = |id: NodeId| world.node(id).is_some_and(|node| node.status == Status::Up);
+    let (running, frozen): (Vec<_>, Vec<_>) = leaders(world).partition(|&(id, _)| is_running(id));
+    let leads = |id: NodeId| strings::LEADS.fill(lang, &[("node", &id.to_string())]);
+    let (figure, caption, tint) = match (&running[..], frozen.first()) {
+        ([(first, _), (second, _)], _) => {
+            let names = [("first", &*first.to_string()), ("second", &second.to_string())];
+            (strings::SPLIT_BRAIN.get(lang).to_owned(), strings::BOTH_LEAD.fill(lang, &names), Tint::Danger)
+        }
+        ([_, _, ..], _) => {
+            let caption = strings::MANY_LEAD.fill(lang, &[("count", &running.len().to_string())]);
+            (strings::SPLIT_BRAIN.get(lang).to_owned(), caption, Tint::Danger)
+        }
+        ([(id, epoch)], _) => {
+            (leads(*id), strings::EPOCH.fill(lang, &[("epoch", &epoch.to_string())]), Tint::Neutral)
+        }
+        ([], Some((id, _))) => (leads(*id), strings::BUT_FROZEN.get(lang).to_owned(), Tint::Warn),
+        ([], None) => (strings::NO_LEADER.get(lang).to_owned(), String::new(), Tint::Warn),
+    };
+    diagram.widgets(None).headline(rect, &figure, &caption, tint);
+}
+
+/// Draws the number of messages of each kind sent in the latest election.
+fn draw_counts(diagram: &mut Diagram<'_>, mut rect: Rect, epoch: u32, sent: &[(&str, u32)]) {
+    if epoch == 0 {
+        return;
+    }
+    let title = strings::MESSAGES_IN_EPOCH.fill(diagram.lang(), &[("epoch", &epoch.to_string())]);
+    let mut widgets = diagram.widgets(None);
+    if rect.height >= 42.0 {
+        widgets.text(rect.take_top(20.0), &title, font::CAPTION, ColorToken::InkSoft);
+    }
+    let chip = |(name, count): &(&str, u32)| Chip::new(format!("{name} ×{count}"), Tint::Neutral);
+    widgets.chips(rect, &sent.iter().map(chip).collect::<Vec<_>>());
+}

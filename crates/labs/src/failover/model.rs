@@ -1,0 +1,126 @@
+//! The model: settings, cluster, commands and workload.
+
+use std::sync::Arc;
+
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::ClusterSpec;
+use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
+use faultscope_framework::lab::model::{LabModel, TypedCluster};
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
+};
+use faultscope_protocol::failover::{
+    Command, Failover, FailoverTrigger, Params, Reply, Rule, SITE, SITES, WITNESS,
+};
+use faultscope_sim::{ParseCommandError, Property, TypedFactory};
+
+use super::strings::{self, command, command_name, setting};
+use super::{Step, World, properties, query};
+
+/// The model of the failover protocol.
+pub(super) struct FailoverModel;
+
+const COMMANDS: &[CommandSchema] = &[
+    command::WRITE.targeting(CommandTarget::Client, &[]),
+    command::ACTIVATE.targeting(CommandTarget::Role(SITE), &[]),
+];
+
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    Ok(match ParsedCommand::parse(COMMANDS, tokens)?.name {
+        command_name::WRITE => Command::Write,
+        _ => Command::Activate,
+    })
+}
+
+fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
+    Command::Write
+}
+
+impl LabModel for FailoverModel {
+    type Machine = Failover;
+
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+
+    fn settings(&self) -> Vec<Setting> {
+        let defaults = Params::default();
+        let mut settings = vec![
+            setting::DECIDER.choice(),
+            setting::CLIENTS.number(0..=3, 2),
+            setting::OPERATIONS.number(0..=1_000_000, 1_000_000),
+            setting::THINK_US.range((20_000, 60_000)),
+            setting::BEAT_US.micros(defaults.heartbeat_us),
+            setting::DETECT_US.micros(defaults.detect_us),
+            setting::DECIDE_US.micros(defaults.decide_us),
+            setting::START_US.micros(defaults.start_us),
+            setting::TTL_US.micros(defaults.ttl_us),
+            setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
+            disabled_rules_setting(Rule::SWITCHABLE),
+        ];
+        settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
+        settings
+    }
+
+    /// Puts each site in its own zone and all other nodes in a third.
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Failover> {
+        let machine = TypedFactory {
+            params: Arc::new(params(settings)),
+            workload: Some(settings.workload(
+                20_000..60_000,
+                setting::THINK_US,
+                settings.number(setting::OPERATIONS),
+                next_command,
+            )),
+            parse_command,
+        };
+        let clients = settings.number(setting::CLIENTS) as u16;
+        let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
+        for node in &mut cluster.nodes {
+            node.zone = SITES.iter().position(|site| *site == node.id).unwrap_or(SITES.len()) as u16;
+        }
+        cluster
+    }
+
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
+        let Some((id, _)) = query::active_site(world) else {
+            return Some(StallReason::new(strings::NONE_ACTIVE, &[]));
+        };
+        let awaited = query::blocking_peer(world, world.node(id)?)?;
+        Some(StallReason::new(strings::WAITS_IN_VAIN, &[("active", &id), ("other", &awaited)]))
+    }
+
+    fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
+        Some(Box::new(LostWrites::new(
+            |step| match Step::from(step).reply()? {
+                Reply::Written { write } => Some(*write),
+                _ => None,
+            },
+            |world| {
+                let world = World::from(world);
+                let log = query::log_of(world.node(query::latest_view(world)?.active)?)?;
+                Some(log.iter().filter_map(|(_, record)| record.write).collect())
+            },
+        )))
+    }
+
+    fn properties(&self, _: &Settings) -> Vec<Property> {
+        properties::all()
+    }
+}
+
+fn params(settings: &Settings) -> Params {
+    Params {
+        without: settings.disabled_rule_mask(),
+        decider: if settings.choice(setting::DECIDER) == setting::Decider::Person {
+            FailoverTrigger::Person
+        } else {
+            FailoverTrigger::Machine
+        },
+        heartbeat_us: settings.number(setting::BEAT_US),
+        detect_us: settings.number(setting::DETECT_US),
+        decide_us: settings.number(setting::DECIDE_US),
+        start_us: settings.number(setting::START_US),
+        ttl_us: settings.number(setting::TTL_US),
+        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
+    }
+}

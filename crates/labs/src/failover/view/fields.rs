@@ -1,0 +1,77 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::failover::{Client, Failover, Site, Stable, View, WITNESS_ID, Witness};
+use faultscope_protocol::replication::{Log, Write};
+use serde_json::{Map, Value, json};
+
+use crate::failover::Node;
+use crate::failover::query::{outage_phases, site_of};
+
+/// Returns a node's state as JSON fields.
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(Failover::Site(site)) => site_state(site),
+        Some(Failover::Witness(witness)) => witness_state(witness),
+        Some(Failover::Client(client)) => client_state(client),
+        None => node.durable().map_or_else(|| json!({}), disk_state),
+    };
+    // A node that has not booted yet has only a role.
+    merge_fields([json!({ "role": role_name(node) }), value])
+}
+
+fn role_name(node: Node<'_>) -> &'static str {
+    match site_of(node).map(|site| site.leading.as_ref().map(|leading| leading.is_started)) {
+        _ if node.id.is_client() => "client",
+        _ if node.id == WITNESS_ID => "witness",
+        Some(Some(true)) => "active",
+        Some(Some(false)) => "starting",
+        _ => "standby",
+    }
+}
+
+fn site_state(site: &Site) -> Value {
+    let leading = site.leading.as_ref();
+    let [noticed_us, decided_us, started_us, found_us] = outage_phases(site.outage);
+    json!({
+        "epoch": site.view.epoch,
+        "active": site.view.active,
+        "alone": site.view.is_alone,
+        "synced": site.synced == site.view.epoch,
+        "end": site.log.end(),
+        "on_both": leading.map(|leading| leading.flushed.unwrap_or(0)),
+        "log": recent_writes(&site.log),
+        "waiting": leading.map_or(Vec::new(), |active| active.waiting.iter().map(|(_, write, _)| *write).collect()),
+        "outage": {
+            "noticed_us": noticed_us, "decided_us": decided_us, "started_us": started_us, "found_us": found_us,
+        },
+    })
+}
+
+/// Returns the most recent writes in the log, oldest first.
+fn recent_writes(log: &Log) -> Vec<Write> {
+    let mut writes: Vec<Write> =
+        log.iter().rev().take(MAX_VISIBLE_CELLS).filter_map(|(_, record)| record.write).collect();
+    writes.reverse();
+    writes
+}
+
+fn witness_state(witness: &Witness) -> Value {
+    let View { epoch, active, is_alone } = witness.view;
+    json!({ "epoch": epoch, "active": active, "alone": is_alone, "claimant": witness.claimant })
+}
+
+fn client_state(client: &Client) -> Value {
+    json!({
+        "writes": client.pending.map(|call| call.write),
+        "address": client.site,
+        "fresh": client.is_fresh,
+        "last": client.last_acknowledged,
+        "queue": client.queue.len() as u64,
+    })
+}
+
+fn disk_state(disk: &Stable) -> Value {
+    json!({ "epoch": disk.view.epoch, "end": disk.log.end(), "log": recent_writes(&disk.log) })
+}

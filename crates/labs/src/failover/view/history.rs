@@ -1,0 +1,94 @@
+//! The acknowledged writes and those of them that were lost, which no single node knows.
+
+use faultscope_core::collections::VecSet;
+use faultscope_protocol::failover::{Failover, View};
+use faultscope_protocol::replication::{Log, Write};
+use faultscope_sim::StepKind;
+
+use crate::failover::{Step, World, query};
+
+/// The number of ranges of consecutive acknowledged writes kept. A client starts a new range only after a crash.
+const MAX_RUNS: usize = 128;
+/// The number of lost writes that are kept individually. Older ones are only counted.
+const MAX_NAMED_LOSSES: usize = 64;
+
+/// The acknowledged writes, and those that the active site lacks.
+#[derive(Clone, Debug, Default)]
+pub(in crate::failover) struct History {
+    /// The ranges of consecutive acknowledged writes, as `(first write, last serial number)`.
+    acknowledged: Vec<(Write, u32)>,
+    /// The latest view in which a site acted as the active one.
+    latest: Option<View>,
+    /// The number of acknowledged writes that the active site of that view lacks.
+    pub(super) lost_count: u64,
+    /// The most recent of those writes.
+    pub(super) lost: Vec<Write>,
+}
+
+impl History {
+    /// Returns whether a client has received an acknowledgement for `write`.
+    pub(super) fn is_acknowledged(&self, write: Write) -> bool {
+        let contains = |&(first, last): &(Write, u32)| {
+            first.client == write.client && (first.serial..=last).contains(&write.serial)
+        };
+        self.acknowledged.iter().any(contains)
+    }
+
+    fn acknowledge(&mut self, write: Write) {
+        let precedes = |(first, last): &&mut (Write, u32)| {
+            first.client == write.client && last.checked_add(1) == Some(write.serial)
+        };
+        if let Some((_, last)) = self.acknowledged.iter_mut().find(precedes) {
+            *last = write.serial;
+            return;
+        }
+        if self.acknowledged.len() == MAX_RUNS {
+            self.acknowledged.remove(0);
+        }
+        self.acknowledged.push((write, write.serial));
+    }
+
+    fn lose(&mut self, write: Write) {
+        if self.lost.len() == MAX_NAMED_LOSSES {
+            self.lost.remove(0);
+        }
+        self.lost.push(write);
+        self.lost_count += 1;
+    }
+
+    /// Compares all acknowledged writes with the log of a site that has just become active.
+    fn recount(&mut self, log: &Log) {
+        let logged: VecSet<Write> = log.iter().filter_map(|(_, record)| record.write).collect();
+        (self.lost, self.lost_count) = (Vec::new(), 0);
+        for (first, last) in self.acknowledged.clone() {
+            let writes = (first.serial..=last).map(|serial| Write { serial, ..first });
+            writes.filter(|write| !logged.contains(write)).for_each(|write| self.lose(write));
+        }
+    }
+}
+
+impl faultscope_sim::History<Failover> for History {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        if let Some(Failover::Client(client)) = node.machine() {
+            let Some(write) = client.last_acknowledged.filter(|&write| !self.is_acknowledged(write)) else {
+                return;
+            };
+            self.acknowledge(write);
+            // A deposed site may still acknowledge a write, which is then lost at once.
+            let active = self.latest.and_then(|view| query::log_of(world.node(view.active)?));
+            if active.is_some_and(|log| !log.contains(write)) {
+                self.lose(write);
+            }
+            return;
+        }
+        let site = query::site_of(node);
+        let Some(site) = site.filter(|site| site.leading.is_some() && Some(site.view) >= self.latest) else {
+            return;
+        };
+        let previous = self.latest.replace(site.view);
+        if previous.is_none_or(|view| view.active != site.view.active) || step.kind == StepKind::Restart {
+            self.recount(&site.log);
+        }
+    }
+}

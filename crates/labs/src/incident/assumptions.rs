@@ -1,0 +1,93 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::{IncidentModel, MAX_REQUESTS};
+use super::strings::{self, command_name, setting};
+use super::{Node, properties, query};
+
+/// The system recovers from any fault, but masks only one host failure at a time.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::ONE_AT_A_TIME, strings::INDEPENDENT],
+};
+
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::TWO_SHOPS,
+        holds: |settings| settings.number(setting::REDUNDANCY) > 1,
+    },
+    SettingConstraint {
+        description: strings::TWO_STOCKS,
+        holds: |settings| settings.number(setting::STOCKS) > 1,
+    },
+    SettingConstraint {
+        description: strings::LONG_CALL_TIMEOUT,
+        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_TIMEOUT,
+        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+    },
+    SettingConstraint {
+        description: strings::LONG_CHECK_INTERVAL,
+        holds: |settings| settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US),
+    },
+];
+
+impl LabAssumptions for IncidentModel {
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::settle_us(settings)
+    }
+
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
+            Correctness::Correct => SETTING_CONSTRAINTS,
+            Correctness::Naive { .. } => &[],
+        }
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[
+            CommandConstraint {
+                command: command_name::DEPLOY,
+                description: strings::NO_FAULTY_VERSION,
+                holds: |_, _| false,
+            },
+            CommandConstraint {
+                command: command_name::HANG,
+                description: strings::HANGS_ARE_HANDLED,
+                holds: |settings, _| settings.choice(setting::HEALER) == setting::Healer::Controller,
+            },
+            CommandConstraint {
+                command: command_name::HANG,
+                description: strings::STEADY_TRAFFIC,
+                holds: |settings, _| has_steady_traffic(settings),
+            },
+        ]
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let can_hang = query::host(node).is_some_and(|host| host.replica.is_some() && !host.hangs);
+        can_hang.then(|| LabFault::unrepaired(command_name::HANG)).into_iter().collect()
+    }
+}
+
+/// Returns whether a hung replica fails a request in every check interval. It still answers probes, and one check
+/// without a failed request resets the count towards an alert.
+fn has_steady_traffic(settings: &Settings) -> bool {
+    let (shops, stocks) = (settings.number(setting::REDUNDANCY), settings.number(setting::STOCKS));
+    let (min_think_us, max_think_us) = settings.range(setting::THINK_US);
+    let request_us = min_think_us.midpoint(max_think_us) + 2 * settings.round_trip_us();
+    // The balancer gives each stock one turn per shop, and waits two call timeouts for a shop.
+    let call_us = settings.number(setting::CALL_US);
+    let stock_gap_us = ((stocks - 1) * shops + 1) * request_us + call_us;
+    let shop_gap_us = shops * request_us + 2 * call_us;
+    settings.number(setting::CLIENTS) > 0
+        && settings.number(setting::REQUESTS) == MAX_REQUESTS
+        && stock_gap_us.max(shop_gap_us) <= settings.number(setting::CHECK_US)
+}

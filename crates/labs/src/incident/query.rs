@@ -1,0 +1,61 @@
+//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+
+use faultscope_core::NodeId;
+use faultscope_protocol::incident::{
+    Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service, hosts,
+};
+use faultscope_sim::Status;
+
+use super::{Node, World};
+
+/// Returns the monitor's state if it is running.
+pub(super) fn monitor(world: World<'_>) -> Option<&Monitor> {
+    match world.node(MONITOR_ID)?.machine()? {
+        IncidentNode::Monitor(monitor) => Some(monitor),
+        _ => None,
+    }
+}
+
+/// Returns the node's state if it is a running host.
+pub(super) fn host(node: Node<'_>) -> Option<&Host> {
+    match node.machine()? {
+        IncidentNode::Host(host) if node.status == Status::Up => Some(host),
+        _ => None,
+    }
+}
+
+/// Returns the running hosts.
+pub(super) fn running_hosts(world: World<'_>) -> impl Iterator<Item = (NodeId, &Host)> {
+    hosts().filter_map(move |id| Some((id, host(world.node(id)?)?)))
+}
+
+/// Returns the hosts whose replica of `service` actually responds, regardless of the monitor's view.
+pub(super) fn responsive_hosts(world: World<'_>, service: Service) -> impl Iterator<Item = NodeId> {
+    let responds = move |host: &Host| {
+        let replica = host.replica.filter(|replica| replica.job.service == service);
+        !host.hangs
+            && host.fault != Some(HostFault::Halt)
+            && replica.is_some_and(|replica| replica.is_ready())
+    };
+    running_hosts(world).filter(move |(_, host)| responds(host)).map(|(id, _)| id)
+}
+
+/// Counts the replicas of `service` that actually respond.
+pub(super) fn responsive_replicas(world: World<'_>, service: Service) -> usize {
+    responsive_hosts(world, service).count()
+}
+
+/// Returns the durations in microseconds of detection, localisation, recovery and restoring redundancy.
+///
+/// A stage that has not finished is `None`.
+pub(super) fn stage_durations(incident: &IncidentMilestones) -> [Option<u64>; 4] {
+    let &IncidentMilestones { last_healthy_us, alerted_us, located_us, recovered_us, restored_us, .. } =
+        incident;
+    [
+        (last_healthy_us, alerted_us),
+        (alerted_us, located_us),
+        (located_us, recovered_us),
+        (recovered_us, restored_us),
+    ]
+    .map(|(from_us, until_us)| (until_us > 0).then(|| until_us.saturating_sub(from_us)))
+}

@@ -1,0 +1,72 @@
+//! The names and one-line summaries of the nodes.
+
+use faultscope_framework::lab::appearance::Severity;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::incident::{
+    BALANCER, CONSOLE, Console, ConsoleEvent, HOST, Host, HostFault, IncidentNode, MONITOR, Monitor, Params,
+    Replica, ReplicaPhase, ServiceVersion,
+};
+
+use crate::incident::{Node, strings};
+
+/// Returns a node's constant name. The service on a host can change, so that is its role instead.
+pub(super) fn name(node: Node<'_>) -> LocalizedText {
+    match node.role() {
+        BALANCER => strings::LOAD_BALANCER,
+        MONITOR => strings::MONITOR,
+        HOST => strings::HOST,
+        CONSOLE => strings::ON_CALL,
+        _ => strings::CUSTOMER,
+    }
+}
+
+/// Returns the service that a host runs, or the name of any other node.
+pub(super) fn role(node: Node<'_>, lang: Lang) -> String {
+    match job(node) {
+        Some(job) => strings::job_name(&job, lang),
+        None if node.role() == HOST => strings::SPARE.get(lang).to_owned(),
+        None => name(node).get(lang).to_owned(),
+    }
+}
+
+/// Returns the service and version that a host runs, from disk if it is down.
+fn job(node: Node<'_>) -> Option<ServiceVersion> {
+    match node.machine() {
+        Some(IncidentNode::Host(host)) => host.replica.map(|replica| replica.job),
+        _ => node.durable()?.job,
+    }
+}
+
+/// Returns whether the console's latest alert has been neither resolved nor dismissed.
+pub(super) fn is_paged(console: &Console) -> bool {
+    let newest = console.lines.iter().rfind(|line| line.news.is_alert() || line.news == ConsoleEvent::Over);
+    !console.is_dismissed && newest.is_some_and(|line| line.news.is_alert())
+}
+
+pub(super) fn monitor_status(monitor: &Monitor, params: &Params, lang: Lang) -> (String, Severity) {
+    match monitor.bad_checks {
+        _ if monitor.incident.is_open() => (strings::INCIDENT_OPEN.get(lang).to_owned(), Severity::Danger),
+        0 => (strings::ALL_HEALTHY.get(lang).to_owned(), Severity::Normal),
+        count => {
+            let values = [("count", &*count.to_string()), ("limit", &*params.hold.to_string())];
+            (strings::BAD_CHECKS.fill(lang, &values), Severity::Warn)
+        }
+    }
+}
+
+pub(super) fn host_status(host: &Host, lang: Lang) -> (String, Severity) {
+    let (text, severity) = match (host.fault, host.replica) {
+        (Some(HostFault::Halt), _) => (strings::HALTED, Severity::Danger),
+        (Some(HostFault::Block(node)), _) => {
+            return (strings::BLOCKS.fill(lang, &[("node", &node.to_string())]), Severity::Danger);
+        }
+        (_, None) => return (String::new(), Severity::Normal),
+        _ if host.hangs => (strings::HUNG, Severity::Danger),
+        (_, Some(Replica { phase: ReplicaPhase::Waiting, crashes, .. })) => {
+            return (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger);
+        }
+        (_, Some(Replica { phase: ReplicaPhase::Starting, .. })) => (strings::STARTING, Severity::Warn),
+        _ => (strings::READY, Severity::Normal),
+    };
+    (text.get(lang).to_owned(), severity)
+}

@@ -1,0 +1,79 @@
+//! The on-call console, which shows only the delayed and incomplete telemetry that has reached it.
+//!
+//! Its log says that a call failed, but not to which host. Finding that out from the metrics is the exercise.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::Severity;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::on_call_console::MetricReading;
+use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
+
+use crate::incident::{World, strings};
+
+/// The time for which a logged call failure counts as current, in microseconds.
+pub(super) const FAILURE_WINDOW_US: u64 = 2_000_000;
+
+/// Returns the id and state of the console, if there is one and it is running.
+pub(super) fn find(world: World<'_>) -> Option<(NodeId, &incident::Console)> {
+    world.clients().find_map(|node| match node.machine()? {
+        IncidentNode::Console(console) => Some((node.id, console)),
+        _ => None,
+    })
+}
+
+/// Returns the caller and callee of each call that was recently logged as failed.
+pub(super) fn failed_calls(
+    console: &incident::Console,
+    now_us: u64,
+) -> impl Iterator<Item = (NodeId, NodeId)> {
+    let recent =
+        console.lines.iter().filter(move |line| now_us.saturating_sub(line.written_us) <= FAILURE_WINDOW_US);
+    recent.filter_map(|line| match line.news {
+        ConsoleEvent::NoAnswer(callee) => Some((line.from, callee)),
+        _ => None,
+    })
+}
+
+/// Describes a host's entry in a report.
+pub(super) fn health(has_responded: bool, replica: Option<Replica>, lang: Lang) -> (String, Severity) {
+    match replica {
+        _ if !has_responded => (strings::CHECK_FAILS.get(lang).to_owned(), Severity::Danger),
+        Some(Replica { phase: ReplicaPhase::Starting, .. }) => {
+            (strings::STARTING.get(lang).to_owned(), Severity::Warn)
+        }
+        Some(Replica { crashes: crashes @ 1.., .. }) => {
+            (strings::CRASHES.fill(lang, &[("count", &crashes.to_string())]), Severity::Danger)
+        }
+        _ => (strings::CHECK_PASSES.get(lang).to_owned(), Severity::Normal),
+    }
+}
+
+/// Returns the dashboard's latest values as text, which is also what a screen reader gets.
+pub(super) fn gauges(console: &incident::Console, now_us: u64, lang: Lang) -> Vec<MetricReading> {
+    let Some((received_us, report)) = &console.report else { return Vec::new() };
+    let gauge = |name: String, value: String, severity| MetricReading {
+        name,
+        value,
+        received_us: *received_us,
+        severity,
+    };
+    let counts =
+        [("failed", &*report.failed.to_string()), ("all", &*(report.ok + report.failed).to_string())];
+    let severity = if report.failed > 0 { Severity::Danger } else { Severity::Normal };
+    let mut gauges = vec![gauge(
+        strings::REQUESTS.get(lang).to_owned(),
+        strings::OF_REQUESTS.fill(lang, &counts),
+        severity,
+    )];
+    for &(host, has_responded, replica) in &report.hosts {
+        let (mut status, severity) = health(has_responded, replica, lang);
+        let calls = failed_calls(console, now_us).filter(|(_, callee)| *callee == host);
+        let callers: Vec<String> = calls.map(|(caller, _)| caller.to_string()).collect();
+        if !callers.is_empty() {
+            status =
+                strings::FAILING_CALLERS.fill(lang, &[("status", &status), ("callers", &callers.join(", "))]);
+        }
+        gauges.push(gauge(format!("{} {host}", strings::replica_name(replica, lang)), status, severity));
+    }
+    gauges
+}

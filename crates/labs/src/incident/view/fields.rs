@@ -1,0 +1,97 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::incident::{
+    BALANCER, CONSOLE, HOST, Host, IncidentMilestones, IncidentNode, MONITOR, Monitor, Service,
+    ServiceVersion, Stable,
+};
+use serde_json::{Map, Value, json};
+
+use crate::incident::Node;
+use crate::incident::query::stage_durations;
+
+/// Returns a node's state as JSON fields.
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(IncidentNode::Balancer(balancer)) => json!({
+            "role": "balancer",
+            "shops": balancer.shops,
+            "stocks": balancer.stocks,
+            "open": balancer.open.len() as u64,
+        }),
+        Some(IncidentNode::Monitor(monitor)) => monitor_state(monitor),
+        Some(IncidentNode::Host(host)) => host_state(host),
+        Some(IncidentNode::Customer(customer)) => json!({
+            "role": "customer", "open": customer.open.len() as u64, "ok": customer.ok, "failed": customer.failed,
+        }),
+        Some(IncidentNode::Console(console)) => json!({
+            "role": "console",
+            "lines": console.lines,
+            "alerted": console.lines.iter().any(|line| line.news.is_alert()),
+            "orders": console.pending_actions.len() as u64,
+            "dismissed": console.is_dismissed,
+        }),
+        None => match node.durable() {
+            Some(Stable { job: Some(job), .. }) => json!({ "role": service_name(*job) }),
+            _ => json!({ "role": role_name(node) }),
+        },
+    };
+    merge_fields([value])
+}
+
+/// Returns the role shown for a node that is not running.
+fn role_name(node: Node<'_>) -> &'static str {
+    match node.role() {
+        BALANCER => "balancer",
+        MONITOR => "monitor",
+        HOST => "free",
+        CONSOLE => "console",
+        _ => "customer",
+    }
+}
+
+const fn service_name(job: ServiceVersion) -> &'static str {
+    match job.service {
+        Service::Shop => "shop",
+        Service::Stock => "stock",
+    }
+}
+
+fn host_state(host: &Host) -> Value {
+    let Some(replica) = host.replica else { return json!({ "role": "free" }) };
+    json!({
+        "role": service_name(replica.job),
+        "version": replica.job.version,
+        "phase": replica.phase,
+        "hangs": host.hangs,
+        "crashes": replica.crashes,
+        "open": host.open.len() as u64,
+    })
+}
+
+/// Returns the name of the stage that an incident has reached.
+const fn stage_name(incident: &IncidentMilestones) -> &'static str {
+    match incident {
+        IncidentMilestones { alerted_us: 0, .. } => "well",
+        IncidentMilestones { located_us: 0, .. } => "alerted",
+        IncidentMilestones { recovered_us: 0, .. } => "located",
+        IncidentMilestones { restored_us: 0, .. } => "recovered",
+        _ => "whole",
+    }
+}
+
+fn monitor_state(monitor: &Monitor) -> Value {
+    let [detect_us, locate_us, recover_us, replace_us] = stage_durations(&monitor.incident);
+    let silent = monitor.hosts.iter().filter(|(_, status)| status.missed > 0).map(|(host, _)| *host);
+    json!({
+        "role": "monitor",
+        "incident": stage_name(&monitor.incident),
+        "blamed": monitor.incident.host,
+        "silent": silent.collect::<Vec<_>>(),
+        "wrong_in_a_row": monitor.bad_checks,
+        "detect_us": detect_us,
+        "locate_us": locate_us,
+        "recover_us": recover_us,
+        "back_to_n_us": replace_us,
+    })
+}

@@ -1,0 +1,144 @@
+//! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
+
+use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_protocol::incident::{MACHINE_COUNT, Params, hosts, machine_of};
+use faultscope_scene::{Icon, Rect};
+use faultscope_sim::Status;
+
+use super::appearance::role;
+use super::history::IncidentHistory;
+use super::{TRAFFIC, linger_us};
+use crate::incident::{Node, World, query, strings};
+
+/// Draws the machines as rows if `rect` is wide enough for three hosts, and otherwise as columns.
+pub(super) fn draw_machines(
+    world: World<'_>,
+    params: &Params,
+    history: &IncidentHistory,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+) {
+    let (count, is_rows) = (usize::from(MACHINE_COUNT), diagram.area().width >= 500.0);
+    for machine in 0..MACHINE_COUNT {
+        let index = usize::from(machine);
+        let zone = if is_rows {
+            rect.row(index, count, rect.height / 20.0)
+        } else {
+            rect.column(index, count, 12.0)
+        };
+        let title = strings::MACHINE.fill(diagram.lang(), &[("number", &(machine + 1).to_string())]);
+        let inside = diagram.widgets(None).zone(zone, &title, Tint::Neutral);
+        let nodes: Vec<Node<'_>> =
+            hosts().filter(|id| machine_of(*id) == machine).filter_map(|id| world.node(id)).collect();
+        for (slot, &node) in nodes.iter().enumerate() {
+            let rect = match is_rows {
+                true => inside.column(slot, nodes.len(), (inside.width - 300.0).clamp(60.0, 400.0) / 6.0),
+                false => inside.row(slot, nodes.len(), inside.height / 14.0),
+            };
+            draw_host(world, params, history, diagram, rect.centered(170.0, 82.0), node);
+        }
+    }
+}
+
+fn draw_host(
+    world: World<'_>,
+    params: &Params,
+    history: &IncidentHistory,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    node: Node<'_>,
+) {
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(node.id, NodeShape::Box) };
+    style.name = role(node, lang);
+    let is_recent = |at_us: u64| now_us <= at_us + linger_us(params);
+    let mut state = (std::mem::take(&mut style.status), style.status_tint);
+    if state.1 == Tint::Neutral && !state.0.is_empty() {
+        if history.error_reports_us.get(&node.id).is_some_and(|at_us| is_recent(*at_us)) {
+            state = (strings::REPORTS_ERRORS.get(lang).to_owned(), Tint::Warn);
+        } else if history
+            .calls
+            .iter()
+            .any(|((_, callee), calls)| *callee == node.id && is_recent(calls.sent_us))
+        {
+            strings::SERVING.get(lang).clone_into(&mut state.0);
+        }
+    }
+    if state.1 == Tint::Danger {
+        style.tint = Tint::Danger;
+    }
+    let is_compact = rect.height < 50.0;
+    let timer = node.timers().find(|timer| ["start", "back-off"].contains(&node.timer_name(timer)));
+    let back_off = timer.filter(|timer| node.timer_name(timer) == "back-off").map(|timer| {
+        let time = format_seconds(timer.fires_us.saturating_sub(timer.set_us));
+        (
+            if is_compact { strings::WAITING } else { strings::BACKING_OFF }.fill(lang, &[("time", &time)]),
+            Tint::Danger,
+        )
+    });
+    // Lines that do not fit are dropped, so order them by priority: fault, diagnosis, routine state.
+    let is_fault = state.1 == Tint::Danger;
+    let mut lines: Vec<(String, Tint)> = back_off.into_iter().chain([state]).collect();
+    lines.retain(|(text, _)| !text.is_empty() && node.status == Status::Up);
+    if let Some(diagnosis) = diagnosis(world, diagram, node, is_compact) {
+        lines.insert(if is_fault { lines.len() } else { 0 }, diagnosis);
+    }
+    // A routine state must not displace the id.
+    let is_shown = |(_, tint): &&(String, Tint)| *tint != Tint::Neutral || rect.width >= 136.0;
+    if is_compact && let Some(line) = lines.first().filter(is_shown) {
+        ((style.status, style.status_tint), style.icon) = (line.clone(), None);
+    }
+    if node.status != Status::Up && rect.width < 150.0 {
+        // The fault's label would otherwise displace the id.
+        style.icon = None;
+    }
+    let mut inside = diagram.node(node.id, rect, &style);
+    let mut widgets = diagram.widgets(node.id);
+    if let Some(timer) = timer {
+        let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
+        let progress = now_us.saturating_sub(timer.set_us).min(total_us) as f64 / total_us as f64;
+        let bar = if inside.height >= 40.0 {
+            inside.take_bottom(6.0)
+        } else {
+            rect.inset(6.0, 2.0).take_bottom(3.0)
+        };
+        widgets.bar(bar, progress, 0.0, if is_fault { Tint::Danger } else { TRAFFIC });
+    }
+    for (text, tint) in lines {
+        let (row, fonts) = (inside.take_top(16.0), [font::BODY.bold(), font::BODY, font::CAPTION]);
+        let mut fonts = fonts.into_iter().skip(usize::from(tint == Tint::Neutral));
+        let font = fonts.find(|font| font.width_of(&text) <= row.width).unwrap_or(font::CAPTION);
+        widgets.text(row, &text, font, tint.text());
+    }
+}
+
+/// Describes what the monitor has concluded about a host, or how it violates an invariant.
+fn diagnosis(
+    world: World<'_>,
+    diagram: &Diagram<'_>,
+    node: Node<'_>,
+    is_compact: bool,
+) -> Option<(String, Tint)> {
+    let (lang, id) = (diagram.lang(), node.id.to_string());
+    let names_host = |property| {
+        let (_, evidence) = diagram.violation(property)?;
+        evidence.iter().any(|(key, value)| *key == "host" && *value == id).then_some(())
+    };
+    if node.status == Status::Down && names_host("no-last-one").is_some() {
+        return Some((strings::ONLY_REPLICA.get(lang).to_owned(), Tint::Danger));
+    }
+    let monitor = query::monitor(world)?;
+    if monitor.incident.is_open() && monitor.incident.host == Some(node.id) {
+        let verdict = match names_host("right-one") {
+            Some(()) if is_compact => strings::BLAMED,
+            Some(()) => strings::WRONGLY_BLAMED,
+            None => strings::ROOT_CAUSE,
+        };
+        return Some((verdict.get(lang).to_owned(), Tint::Danger));
+    }
+    let missed =
+        monitor.hosts.get(&node.id).filter(|status| status.missed > 0 && status.replica.is_some())?.missed;
+    let text = if is_compact { strings::MISSED } else { strings::MISSED_CHECKS };
+    Some((text.fill(lang, &[("count", &missed.to_string())]), Tint::Warn))
+}

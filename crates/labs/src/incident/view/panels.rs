@@ -1,0 +1,144 @@
+//! The panels around the request flow: the monitor's four stages, the replica counts and the request chart.
+
+use faultscope_framework::lab::diagram::{
+    Chart, Diagram, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState, font,
+};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_protocol::incident::{IncidentMilestones, MONITOR_ID, Params, Service};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
+
+use super::TRAFFIC;
+use super::history::{BUCKET_US, IncidentHistory};
+use crate::incident::{World, query, strings};
+
+/// The time that the request chart spans, in microseconds.
+const CHART_US: u64 = 5_000_000;
+
+/// Formats a duration, truncated to hundredths of a second.
+fn format_duration(us: u64) -> String {
+    format_seconds(us / 10_000 * 10_000)
+}
+
+/// Returns the duration of each completed stage, followed by the time spent in the current one.
+fn durations_so_far(incident: &IncidentMilestones, now_us: u64) -> Vec<u64> {
+    let mut durations: Vec<u64> =
+        query::stage_durations(incident).into_iter().map_while(|duration| duration).collect();
+    if incident.is_open() {
+        let until_us = incident.last_healthy_us + durations.iter().sum::<u64>();
+        durations.push(now_us.saturating_sub(until_us));
+    }
+    durations
+}
+
+/// Draws the monitor with the stages of its latest incident.
+///
+/// The fault happened at an unknown time after the last healthy check, so the first stage and the total are upper
+/// bounds.
+pub(super) fn draw_monitor(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let mut style = NodeStyle { icon: Some(Icon::Eye), ..diagram.node_style(MONITOR_ID, NodeShape::Box) };
+    let Some(monitor) = query::monitor(world) else {
+        diagram.node(MONITOR_ID, rect, &style);
+        return;
+    };
+    let incident = &monitor.incident;
+    let is_detecting = !incident.is_open() && monitor.bad_checks > 0;
+    let clock_us = world.node(MONITOR_ID).map_or(now_us, |node| node.clock.wall_us(now_us));
+    let durations = match is_detecting {
+        true => vec![clock_us.saturating_sub(monitor.last_healthy_us)],
+        false => durations_so_far(incident, clock_us),
+    };
+    let total = format_duration(durations.iter().sum());
+    let summary = match incident.is_open() {
+        true => Some((strings::OPEN_FOR.fill(lang, &[("time", &total)]), Tint::Danger)),
+        false if is_detecting || durations.is_empty() => None,
+        false => Some((strings::RESOLVED_IN.fill(lang, &[("time", &format!("≤ {total}"))]), Tint::Ok)),
+    };
+    if let Some(summary) = summary.filter(|(text, _)| font::BODY.width_of(text) + 110.0 <= rect.width) {
+        (style.status, style.status_tint) = summary;
+    }
+    let inside = diagram.node(MONITOR_ID, rect, &style).centered(rect.width, 46.0);
+    let current = (incident.is_open() || is_detecting).then(|| durations.len() - 1);
+    let mut widgets = diagram.widgets(MONITOR_ID);
+    for (index, name) in
+        [strings::DETECT, strings::LOCATE, strings::RECOVER, strings::RESTORE].iter().enumerate()
+    {
+        let mut column = inside.column(index, 4, 4.0);
+        let label = column.take_bottom((column.height - 22.0).min(19.0));
+        let progress = durations.get(index).map(|_| usize::from(current != Some(index)));
+        widgets.phases(column, &[name.get(lang)], progress);
+        if let Some(duration_us) = durations.get(index) {
+            let time = format!("{}{}", if index == 0 { "≤ " } else { "" }, format_duration(*duration_us));
+            widgets.value(label, &time, font::BODY.size, Anchor::Start, ColorToken::InkSoft);
+        }
+    }
+}
+
+/// Draws the replicas of each service that actually respond, against the desired number.
+pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let lang = diagram.lang();
+    let mut widgets = diagram.widgets(None);
+    widgets.text(
+        rect.take_top(14.0),
+        strings::REPLICAS_READY.get(lang),
+        font::CAPTION.bold(),
+        ColorToken::InkSoft,
+    );
+    for (index, (service, configured)) in
+        [(Service::Shop, params.shops), (Service::Stock, params.stocks)].into_iter().enumerate()
+    {
+        let mut row = rect.row(index, 2, 2.0).centered(rect.width, 30.0);
+        let desired = query::monitor(world).map_or(configured as usize, |monitor| {
+            monitor.desired.iter().filter(|job| job.service == service).count()
+        });
+        let ready = query::responsive_hosts(world, service);
+        let mut votes: Vec<Vote> =
+            ready.map(|id| Vote { label: id.to_string(), state: VoteState::Yes, tint: TRAFFIC }).collect();
+        let tint = match votes.len() {
+            0 => Tint::Danger,
+            count if count < desired => Tint::Warn,
+            _ => Tint::Neutral,
+        };
+        let count = strings::COUNT_OF
+            .fill(lang, &[("count", &votes.len().to_string()), ("all", &desired.to_string())]);
+        votes.resize(votes.len().max(desired), Vote::default());
+        widgets.text(
+            row.take_left(42.0),
+            strings::service_name(service).get(lang),
+            font::BODY.bold(),
+            ColorToken::Ink,
+        );
+        if row.width >= 100.0 {
+            let used = widgets.tally(Rect { width: row.width - 56.0, ..row }, &votes, desired);
+            row.take_left(used + 4.0);
+        }
+        widgets.text(
+            row,
+            &count,
+            if tint == Tint::Neutral { font::BODY } else { font::BODY.bold() },
+            tint.text(),
+        );
+    }
+}
+
+/// Draws the rates of successful, retried and failed requests.
+pub(super) fn draw_requests(history: &IncidentHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+    let (lang, axis) = (diagram.lang(), TimeAxis::sliding(diagram.now_us(), CHART_US));
+    let completed = axis.from_us / BUCKET_US..diagram.now_us() / BUCKET_US;
+    let points = [0, 1, 2].map(|outcome| {
+        let rate = |bucket: u64| {
+            let count = history.requests.get(&bucket).map_or(0, |counts| counts[outcome]);
+            ((bucket + 1) * BUCKET_US, u64::from(count) * 1_000_000 / BUCKET_US)
+        };
+        completed.clone().map(rate).collect::<Vec<_>>()
+    });
+    let series = [
+        Series { label: strings::SERIES_OK.get(lang), tint: TRAFFIC, points: &points[0] },
+        Series { label: strings::SERIES_RETRIED.get(lang), tint: Tint::owner(1), points: &points[1] },
+        Series { label: strings::SERIES_FAILED.get(lang), tint: Tint::Danger, points: &points[2] },
+    ];
+    let title = strings::REQUESTS_PER_SECOND.get(lang);
+    diagram
+        .widgets(None)
+        .chart(rect, &Chart { title, axis, series: &series, min_top: 30, threshold: None, events: &[] });
+}

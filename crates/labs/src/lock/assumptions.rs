@@ -1,0 +1,123 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
+use faultscope_protocol::coordination;
+use faultscope_protocol::lock::Variant as LockKind;
+use faultscope_sim::FaultKind;
+
+use super::model::LockModel;
+use super::properties;
+use super::strings::{self, command_name, setting};
+
+/// All faults that preserve disk contents and clock accuracy.
+const FAULTS: [FaultKind; 11] = [
+    FaultKind::Crash,
+    FaultKind::CrashClient,
+    FaultKind::Pause,
+    FaultKind::Partition,
+    FaultKind::OneWayPartition,
+    FaultKind::Loss,
+    FaultKind::Duplication,
+    FaultKind::Latency,
+    FaultKind::SlowDisk,
+    FaultKind::Reordering,
+    FaultKind::SlowProcessor,
+];
+
+/// The assumptions that tutorials leave implicit, and the faults under which their locks are checked.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FAULTS,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::STORE_CLOCK],
+};
+
+pub(super) const FENCED_ASSUMPTIONS: Assumptions =
+    Assumptions { other: &[strings::NO_FAILOVER, strings::CLOCK_FOR_GRANTS], ..ASSUMPTIONS };
+
+pub(super) const REDLOCK_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FAULTS,
+    max_down_percent: 50,
+    other: &[strings::CLOCKS_ALIKE, strings::MASTERS_REMEMBER],
+};
+
+/// The coordination service tolerates every crash-recovery fault, as its guarantees do not depend on clocks.
+pub(super) const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 50,
+    other: &[strings::DISKS_KEEP, strings::MAJORITY_TALKS],
+};
+
+const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::GRANTS_ARE_FLUSHED,
+        holds: |settings| settings.choice(setting::FSYNC) == setting::Fsync::Always,
+    },
+    SettingConstraint {
+        description: strings::READS_CARRY_TOKEN,
+        holds: |settings| settings.choice(setting::FENCING) != setting::Fencing::Writes,
+    },
+    SettingConstraint {
+        description: strings::LONG_LEASE,
+        holds: |settings| {
+            settings.number(setting::TTL_US)
+                > settings.number(setting::WORK_US) + 3 * settings.round_trip_us()
+        },
+    },
+];
+
+const FREQUENT_PINGS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_PINGS,
+    holds: |settings| {
+        let minimum_us = settings.optional_number(setting::SESSION_LEAST_US).unwrap_or(0);
+        settings.number(setting::SESSION_TIMEOUT_US).max(minimum_us)
+            > settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+    },
+};
+const FAST_SERVICE: SettingConstraint = SettingConstraint {
+    description: strings::FAST_SERVICE,
+    holds: |settings| {
+        let service = coordination::Params::default();
+        service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
+    },
+};
+/// A release notifies all waiting clients at once, and the first to create the znode wins. With a constant
+/// latency, ties always go to the same clients. The upper bound of a range is exclusive.
+const VARYING_LATENCY: SettingConstraint = SettingConstraint {
+    description: strings::VARYING_LATENCY,
+    holds: |settings| {
+        settings.number(setting::CLIENTS) == 1
+            || settings.range(engine::LATENCY_US).0 + 1 < settings.range(engine::LATENCY_US).1
+    },
+};
+
+impl LabAssumptions for LockModel {
+    /// Allows two grant timeouts, since a request made before healing may already be overdue.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::grant_timeout_us(settings)
+            .saturating_mul(2)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    }
+
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match (self.protocol, correctness) {
+            (LockKind::Store, Correctness::Correct) => FENCED_CONSTRAINTS,
+            (LockKind::Znode | LockKind::ZnodePersistent, _) => &[FREQUENT_PINGS, FAST_SERVICE],
+            (LockKind::Chubby, _) => &[FREQUENT_PINGS, FAST_SERVICE, VARYING_LATENCY],
+            _ => &[],
+        }
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        if self.has_replicas() {
+            &[CommandConstraint {
+                command: command_name::PROMOTE,
+                description: strings::NO_PROMOTION,
+                holds: |settings, _| settings.number(setting::REPLICAS) == 0,
+            }]
+        } else {
+            &[]
+        }
+    }
+}

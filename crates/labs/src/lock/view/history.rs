@@ -1,0 +1,122 @@
+//! The recent history that the diagram shows: who held the lock, who believed that they did, and which
+//! request the counter last rejected.
+
+use std::collections::VecDeque;
+
+use faultscope_core::NodeId;
+use faultscope_protocol::coordination::Zxid;
+use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE, Variant};
+use faultscope_sim::Status;
+
+use crate::lock::{Step, World, query};
+
+/// The number of finished spans kept.
+const MAX_FINISHED_SPANS: usize = 128;
+
+/// The state of a client during a span.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SpanKind {
+    /// The service considered it the holder.
+    Granted,
+    /// It believed that it held the lock.
+    Believed,
+    /// It was paused.
+    Frozen,
+}
+
+/// An interval on the diagram's timeline.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TimelineInterval {
+    pub(super) kind: SpanKind,
+    pub(super) client: NodeId,
+    pub(super) token: Option<u64>,
+    pub(super) from_us: u64,
+    /// The end time in microseconds, or `u64::MAX` while the span is open.
+    pub(super) until_us: u64,
+}
+
+/// Recent spans and the counter's last rejection.
+#[derive(Clone, Debug, Default)]
+pub(in crate::lock) struct History {
+    finished: VecDeque<TimelineInterval>,
+    open: Vec<TimelineInterval>,
+    /// The start of the first span, in microseconds.
+    pub(super) first_us: Option<u64>,
+    /// The version of the coordination service's state from which the open grants were derived.
+    zxid: Option<Zxid>,
+    /// The client and token of the last request that the counter rejected, until that client's next write.
+    pub(super) rejected: Option<(NodeId, u64)>,
+}
+
+impl History {
+    /// Returns the recent spans of one kind.
+    pub(super) fn spans(&self, kind: SpanKind) -> impl Iterator<Item = &TimelineInterval> + Clone {
+        self.finished.iter().chain(&self.open).filter(move |span| span.kind == kind)
+    }
+
+    /// Closes the open spans of `kind` that are not in `current`, and opens the new ones. If `client` is
+    /// given, only its spans are closed.
+    fn update(
+        &mut self,
+        kind: SpanKind,
+        client: Option<NodeId>,
+        current: &[(NodeId, Option<u64>)],
+        at_us: u64,
+    ) {
+        let has_ended = |span: &TimelineInterval| {
+            span.kind == kind
+                && client.is_none_or(|client| client == span.client)
+                && !current.contains(&(span.client, span.token))
+        };
+        for span in self.open.iter().filter(|span| has_ended(span)) {
+            if self.finished.len() == MAX_FINISHED_SPANS {
+                self.finished.pop_front();
+            }
+            self.finished.push_back(TimelineInterval { until_us: at_us, ..*span });
+        }
+        self.open.retain(|span| !has_ended(span));
+        for &(client, token) in current {
+            if !self.open.iter().any(|span| span.kind == kind && span.client == client) {
+                self.first_us.get_or_insert(at_us);
+                self.open.push(TimelineInterval { kind, client, token, from_us: at_us, until_us: u64::MAX });
+            }
+        }
+    }
+
+    fn record_note(&mut self, note: &Note) {
+        match *note {
+            Note::Fenced { owner, token, .. } => self.rejected = Some((owner.client, token)),
+            Note::Accepted { owner, .. } => _ = self.rejected.take_if(|(client, _)| *client == owner.client),
+            _ => {}
+        }
+    }
+}
+
+impl faultscope_sim::History<Lock> for History {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        if node.id.is_client() {
+            let holding = query::as_client(node).filter(|client| client.holding.is_some());
+            let belief = holding.map(|client| (node.id, client.token));
+            self.update(SpanKind::Believed, Some(node.id), belief.as_slice(), step.at_us);
+            let pause = (node.status == Status::Paused).then_some((node.id, None));
+            return self.update(SpanKind::Frozen, Some(node.id), pause.as_slice(), step.at_us);
+        }
+        if node.role() == RESOURCE {
+            return step.notes().for_each(|note| self.record_note(note));
+        }
+        if node.role() == SERVICE {
+            // Most steps of the service are heartbeats, so list its znodes only when they may have changed.
+            let zxid = query::newest_state(world).map(|state| state.zxid);
+            if std::mem::replace(&mut self.zxid, zxid) == zxid {
+                return;
+            }
+        }
+        let token = query::granted_token(world);
+        // Chubby's grant begins only when the znode's owner has also taken a generation number.
+        let is_pending = token.is_none() && query::lock_variant(node) == Some(Variant::Chubby);
+        let holders = if is_pending { Vec::new() } else { query::holders(world) };
+        let grants: Vec<_> = holders.into_iter().map(|client| (client, token)).collect();
+        self.update(SpanKind::Granted, None, &grants, step.at_us);
+    }
+}

@@ -1,0 +1,370 @@
+//! The diagram: the lock service above the clients and the counter that they share, and a timeline that compares
+//! the service's view with the clients' beliefs.
+//!
+//! Each client has one colour, used for its key icon, the padlock that it holds and its timeline spans.
+
+mod appearance;
+mod fields;
+mod history;
+mod service;
+#[cfg(test)]
+mod tests;
+mod timeline;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
+};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::lock::{
+    Client, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, SERVICE, StoreCommand, Variant,
+};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
+use faultscope_sim::{Action, Status};
+
+use self::appearance::{activity, client_appearance, client_tint, padlock_appearance, resource_appearance};
+use self::history::History;
+use super::model::LockModel;
+use super::strings::{self, command};
+use super::{Node, World, query};
+use crate::coordination::view::{message_style, server_appearance};
+
+/// The smallest height of the timeline, in pixels.
+const MIN_TIMELINE_HEIGHT: f64 = 62.0;
+
+impl LabView for LockModel {
+    type History = History;
+
+    const FORMATTERS: Formatters<Lock> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Lock> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("c{epoch}");
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let variant = self.protocol;
+        let name = match node.role() {
+            _ if node.id.is_client() => strings::CLIENT,
+            RESOURCE => strings::COUNTER,
+            MUTEX => strings::MUTEX,
+            SERVICE => strings::SERVER,
+            _ if variant == Variant::Redlock => strings::MASTER,
+            _ => strings::LOCK_SERVICE,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        if let Some(resource) = query::as_resource(node) {
+            return resource_appearance(resource, lang);
+        }
+        match node.machine() {
+            Some(Lock::Client(client)) => client_appearance(world, node.id, client, lang),
+            Some(Lock::Service(server)) => {
+                let is_chubby = query::lock_variant(node) == Some(Variant::Chubby);
+                server_appearance(server, if is_chubby { strings::MASTER } else { strings::LEADER }, lang)
+            }
+            Some(Lock::Store(_) | Lock::Mutex(_)) => padlock_appearance(node, lang),
+            Some(Lock::Resource(_)) | None => NodeAppearance::default(),
+        }
+    }
+
+    /// Draws the whole diagram.
+    fn draw(&self, world: World<'_>, history: &History, diagram: &mut Diagram<'_>) {
+        let (Some(params), mut area) = (world.params(), diagram.area()) else { return };
+        let clients: Vec<Node<'_>> = world.clients().collect();
+        let is_side_by_side =
+            diagram.options.width >= 530.0 && clients.len() <= if diagram.is_short() { 4 } else { 2 };
+        let service_height = match params.variant {
+            Variant::None => 30.0,
+            variant if variant.uses_service() => (0.28 * area.height).clamp(104.0, 146.0),
+            _ => (0.22 * area.height).clamp(72.0, 112.0),
+        };
+        let (min_needed, needed, max_timeline) = match (is_side_by_side, clients.len()) {
+            (true, ..=2) => (130.0, 130.0, 108.0),
+            (true, _) => (158.0, 158.0, 108.0),
+            (false, _) => (200.0, 215.0, 84.0),
+        };
+        let spare = area.height - service_height;
+        let has_height = spare - min_needed >= MIN_TIMELINE_HEIGHT;
+        // The counter moves up beside the service if that makes room for the timeline, and the znodes still fit.
+        let is_compact = params.variant != Variant::None
+            && !has_height
+            && (area.width >= 400.0 || !params.variant.uses_service());
+        if params.variant != Variant::None && (has_height || is_compact) {
+            let height =
+                if is_compact { 84.0 } else { (spare - needed).clamp(MIN_TIMELINE_HEIGHT, max_timeline) };
+            timeline::draw(world, history, diagram, area.take_bottom(height));
+            area.take_bottom(6.0);
+        }
+        let mut service = area.take_top(service_height);
+        let (client_rects, counter) = if is_compact {
+            let counter = service.take_right((0.3 * service.width).min(160.0));
+            service.take_right(8.0);
+            area.take_top((area.height - 72.0).min(52.0));
+            (place_clients(area, clients.len()), counter)
+        } else if is_side_by_side {
+            place_side_by_side(area, clients.len())
+        } else {
+            place_in_rows(area, clients.len())
+        };
+        service::draw(world, params, diagram, service);
+        for (&client, rect) in clients.iter().zip(client_rects) {
+            draw_client(world, params, diagram, client, rect);
+            diagram.link(client.id, params.resource());
+            match params.variant {
+                Variant::LocalMutex => diagram.link(client.id, params.machine_of(client.id)),
+                Variant::Store | Variant::SetExFirst => {
+                    let primary = query::as_client(client).map(|client| client.primary);
+                    if let Some(store) = primary.or_else(|| params.stores().next()) {
+                        diagram.link(client.id, store);
+                    }
+                }
+                _ => {}
+            }
+        }
+        if let Some(node) = world.servers().find(|node| node.role() == RESOURCE) {
+            draw_counter(history, diagram, node, counter);
+        }
+    }
+
+    /// Styles a message. A token or owner has the colour of its client.
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let with_token = |label: String, owner: LockAttemptId, token: Option<u64>| MessageStyle {
+            payload: token
+                .map(|token| Chip::new(strings::token_label(token, lang), client_tint(owner.client))),
+            ..MessageStyle::labeled(label)
+        };
+        let value =
+            |value: u64, owner: LockAttemptId| Chip::new(value.to_string(), client_tint(owner.client));
+        match *message {
+            Message::Answer { owner, asked: StoreCommand::SetNx, is_ok: true, token } => {
+                with_token("OK".to_owned(), owner, token)
+            }
+            Message::Answer { asked: StoreCommand::SetNx, .. } => {
+                MessageStyle::labeled(strings::DENIED.get(lang))
+            }
+            Message::Read { owner, token } => with_token(strings::READ.get(lang).to_owned(), owner, token),
+            Message::Write { owner, token, value } => {
+                with_token(strings::WRITE.fill(lang, &[("value", &value.to_string())]), owner, token)
+            }
+            Message::Value { owner, value: read } => {
+                MessageStyle::labeled(strings::VALUE.get(lang)).with_payload(value(read, owner))
+            }
+            Message::Written { .. } => MessageStyle::labeled("OK"),
+            Message::Refused { .. } => MessageStyle::default().with_payload(
+                Chip::new(strings::STALE_TOKEN.get(lang), Tint::Danger).with_state(ChipState::Lost),
+            ),
+            Message::Answer { .. } | Message::Unlocked { .. } | Message::Primary { .. } => {
+                MessageStyle::background()
+            }
+            Message::Service(ref message) => message_style(message),
+            Message::Replicate { lock, .. } => MessageStyle {
+                payload: lock.map(|key| owner_chip(key.owner.client)),
+                ..MessageStyle::labeled(faultscope_core::Message::name(message))
+            },
+            Message::SetNx { owner, .. }
+            | Message::SetEx { owner, .. }
+            | Message::Del { owner }
+            | Message::DelIfMine { owner }
+            | Message::Lock { owner }
+            | Message::Locked { owner }
+            | Message::Unlock { owner } => {
+                MessageStyle::labeled(strings::message(message, false)).with_payload(owner_chip(owner.client))
+            }
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let variant = self.protocol;
+        let running = || {
+            let running = world.clients().filter(|node| node.status == Status::Up);
+            running.filter_map(|node| Some((node.id, query::as_client(node)?)))
+        };
+        let workload = |client: &Client| (client.job.is_some(), client.queue.len(), client.done);
+        let least_busy = running().min_by_key(|(_, client)| workload(client)).map(|(id, _)| id);
+        let has_read = |client: &Client| client.job.as_ref().is_some_and(|job| job.phase == Phase::Working);
+        let holder = running().find(|(_, client)| match variant {
+            Variant::None => has_read(client),
+            _ => client.holding.is_some(),
+        });
+        let holder = holder.map(|(id, _)| id);
+        let (freeze, crash) = match variant {
+            Variant::None => (strings::FREEZE_CLIENT, strings::CRASH_CLIENT),
+            _ => (strings::FREEZE_HOLDER, strings::CRASH_HOLDER),
+        };
+        vec![
+            Control::command(strings::INCREMENT, &world, least_busy, "increment"),
+            Control::button(freeze, holder.map(Action::Pause)),
+            Control::crash(crash, &world, holder),
+            Control::heal(&world),
+        ]
+    }
+
+    /// Returns the epoch of the service's current holder.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        query::holders(world).first().map_or(0, |&client| appearance::client_epoch(client))
+    }
+}
+
+/// Places the clients alternately to the left and right of the counter.
+fn place_side_by_side(mut area: Rect, count: usize) -> (Vec<Rect>, Rect) {
+    area.take_top((area.height - 150.0).clamp(28.0, 60.0));
+    let area = area.centered(960.0, area.height);
+    let counter = area.centered((0.21 * area.width).clamp(124.0, 170.0), 140.0);
+    let width = (0.22 * area.width).clamp(116.0, 190.0);
+    let place = |index: usize| {
+        let mut rest = area;
+        let side = if index.is_multiple_of(2) { rest.take_left(width) } else { rest.take_right(width) };
+        side.row(index / 2, count.div_ceil(2), 10.0).centered(width, 112.0)
+    };
+    ((0..count).map(place).collect(), counter)
+}
+
+/// Places the clients in a row above the counter.
+fn place_in_rows(mut area: Rect, count: usize) -> (Vec<Rect>, Rect) {
+    let gap = (0.17 * area.height).min(52.0);
+    area.take_top(gap);
+    let counter = area.take_bottom((0.4 * area.height).clamp(68.0, 116.0)).centered(190.0, 116.0);
+    area.take_bottom(gap);
+    (place_clients(area, count), counter)
+}
+
+/// Places the clients in a row.
+fn place_clients(area: Rect, count: usize) -> Vec<Rect> {
+    // Wrap rather than make a box too narrow for its id.
+    let rows = if area.width < 40.0 * count as f64 { 2 } else { 1 };
+    let (columns, gap) = (count.div_ceil(rows), if count <= 3 { 16.0 } else { 5.0 });
+    let place = |index: usize| {
+        area.row(index / columns, rows, gap).column(index % columns, columns, gap).centered(170.0, 100.0)
+    };
+    (0..count).map(place).collect()
+}
+
+fn draw_client(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+    let tint = client_tint(node.id);
+    let mut style = NodeStyle { tint, ..diagram.node_style(node.id, NodeShape::Box) };
+    let mut warning = std::mem::take(&mut style.status);
+    if diagram.options.is_question_open {
+        warning.clear();
+    }
+    if !warning.is_empty() {
+        style.tint = Tint::Danger;
+    }
+    if rect.width < 100.0 {
+        (style.name, style.icon) = (String::new(), None);
+    } else if rect.width < 150.0 {
+        style.icon = None;
+    }
+    let mut inside = diagram.node(node.id, rect, &style);
+    let Some(client) = query::as_client(node) else { return };
+    let lang = diagram.lang();
+    let mut widgets = diagram.widgets(node.id);
+    if style.outline == Outline::Thick {
+        let panel = Rect { x: rect.x + 3.0, width: rect.width - 6.0, height: inside.height + 3.0, ..inside };
+        widgets.pen().rect(panel, 3.0, Style::fill(tint.fill()));
+    }
+    // If space is short, a warning takes precedence over the key icon.
+    let needed = if client.holding.is_none() || !warning.is_empty() { 14.0 } else { 34.0 };
+    if inside.height >= needed {
+        let line = Rect { x: rect.x + 4.0, width: rect.width - 8.0, ..inside.take_bottom(16.0) };
+        let activity = activity(client, lang);
+        if warning.is_empty() {
+            let font = if font::BODY.width_of(&activity) <= line.width { font::BODY } else { font::CAPTION };
+            widgets.first_fitting(line, &[&activity], font.middle(), ColorToken::InkSoft);
+        } else {
+            let choices = [warning.as_str(), strings::UNSAFE.get(lang), "!"];
+            widgets.first_fitting(line, &choices, font::CAPTION.bold().middle(), ColorToken::Danger);
+        }
+    }
+    let mut row = inside.centered(inside.width, 44.0);
+    let has_votes = params.variant == Variant::Redlock && row.width >= 90.0 && row.height >= 12.0;
+    // A write that is still in flight carries the token of a lock that its client has since given up.
+    let is_late = !warning.is_empty() && client.holding.is_none();
+    let token = if is_late { client.job.as_ref().and_then(|job| job.token) } else { client.token };
+    if (client.holding.is_some() || is_late) && row.height >= 8.0 {
+        let has_more = has_votes || (token.is_some() && row.width >= 50.0);
+        let key = if has_more { row.take_left((0.3 * row.width).min(1.2 * row.height)) } else { row };
+        widgets.icon(key, Icon::Key, if is_late { ColorToken::Control } else { tint.stroke() });
+        if let Some(token) = token.filter(|_| has_more) {
+            row.take_left(4.0);
+            let used = widgets.value(row, &token.to_string(), 30.0, Anchor::Start, ColorToken::Ink);
+            row.take_left(used + 3.0);
+            widgets.first_fitting(row, &[strings::TOKEN.get(lang)], font::BODY, ColorToken::InkSoft);
+        }
+    }
+    if has_votes && client.job.is_some() {
+        let votes = master_votes(world, client, tint);
+        widgets.tally(row.centered(row.width, 22.0), &votes, votes.len() / 2 + 1);
+    }
+}
+
+/// Returns the Redlock masters' responses to a client's current attempt, grants first.
+fn master_votes(world: World<'_>, client: &Client, tint: Tint) -> Vec<Vote> {
+    let masters = world.params().map_or(0, |params| usize::from(params.stores));
+    let (granted, denied) = client.job.as_ref().map_or((0, 0), |job| (job.granted.len(), job.denied.len()));
+    let state = |index: usize| match index {
+        _ if index < granted => VoteState::Yes,
+        _ if index + denied >= masters => VoteState::No,
+        _ => VoteState::Missing,
+    };
+    (0..masters).map(|index| Vote { label: String::new(), state: state(index), tint }).collect()
+}
+
+fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+    let lang = diagram.lang();
+    let mut style = diagram.node_style(node.id, NodeShape::Cylinder);
+    let Some(resource) = query::as_resource(node) else {
+        diagram.node(node.id, rect, &style);
+        return;
+    };
+    let (seen, has_lost) = (resource.highest_token.to_string(), resource.acknowledged > resource.counter);
+    let (rule, rule_color) = match history.rejected {
+        Some((_, token)) => {
+            let values = [("token", &*token.to_string()), ("highest", &seen)];
+            ([strings::REJECTED.fill(lang, &values), format!("{token} < {seen}")], ColorToken::Danger)
+        }
+        None if resource.highest_token > 0 => {
+            let texts = [strings::ACCEPTS, strings::ACCEPTS_SHORT];
+            (texts.map(|text| text.fill(lang, &[("highest", &seen)])), ColorToken::Ink)
+        }
+        None => (Default::default(), ColorToken::Ink),
+    };
+    let lost = std::mem::take(&mut style.status);
+    style.tint = if has_lost { Tint::Danger } else { Tint::Neutral };
+    let is_cylinder = rect.height >= 100.0;
+    style.shape = if is_cylinder { NodeShape::Cylinder } else { NodeShape::Box };
+    let mut inside = diagram.node(node.id, rect, &style);
+    if is_cylinder && node.status == Status::Up {
+        // Reclaim the status line, which is empty.
+        inside.height += 16.0;
+    }
+    let mut widgets = diagram.widgets(node.id);
+    let mut line = |[full, short]: [String; 2], color: ColorToken| {
+        if !full.is_empty() && inside.height >= 28.0 {
+            let row = Rect { x: rect.x + 3.0, width: rect.width - 6.0, ..inside.take_bottom(15.0) };
+            let font = font::CAPTION.bold().middle();
+            widgets.text(row, if font.width_of(&full) <= row.width { &full } else { &short }, font, color);
+        }
+    };
+    if has_lost {
+        let count = (resource.acknowledged - resource.counter).to_string();
+        line([lost, strings::LOST_COUNT.fill(lang, &[("lost", &count)])], ColorToken::Danger);
+    }
+    line(rule, rule_color);
+    let color = if has_lost { ColorToken::Danger } else { ColorToken::Ink };
+    widgets.value(inside, &resource.counter.to_string(), 36.0, Anchor::Middle, color);
+}
+
+fn owner_chip(client: NodeId) -> Chip {
+    Chip::new(client.to_string(), client_tint(client))
+}

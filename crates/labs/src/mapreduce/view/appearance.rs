@@ -1,0 +1,50 @@
+//! The one-line summaries of the master and the workers.
+
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::mapreduce::{BlockId, Master, TaskState};
+
+use crate::mapreduce::strings;
+
+/// Returns a label such as `J2`, or an empty string before the first job.
+pub(super) fn job_label(job: u64) -> String {
+    if job == 0 { String::new() } else { format!("J{job}") }
+}
+
+pub(super) fn master_appearance(master: &Master, lang: Lang) -> NodeAppearance {
+    let count = |states: &[TaskState]| {
+        let done = states.iter().filter(|work| work.completed_by.is_some()).count();
+        [done.to_string(), states.len().to_string()]
+    };
+    let (remark, severity) = if let Some(split) = master.missing.iter().next() {
+        (
+            strings::BLOCK_MISSING.fill(lang, &[("block", &BlockId::Text(*split).to_string())]),
+            Severity::Danger,
+        )
+    } else if master.is_in_safe_mode {
+        (strings::SAFE_MODE.get(lang).to_owned(), Severity::Warn)
+    } else if master.has_given_up {
+        (strings::GIVEN_UP.get(lang).to_owned(), Severity::Danger)
+    } else if !master.is_running {
+        (strings::IDLE.get(lang).to_owned(), Severity::Normal)
+    } else {
+        let maps_done = master.maps.iter().all(|work| work.completed_by.is_some());
+        let ([done, total], text) = if maps_done {
+            (count(&master.reduces), strings::REDUCES)
+        } else {
+            (count(&master.maps), strings::MAPS)
+        };
+        (text.fill(lang, &[("done", &done), ("all", &total)]), Severity::Normal)
+    };
+    let job = u64::from(master.jobs_started);
+    NodeAppearance {
+        epoch: job,
+        epoch_label: job_label(job),
+        outline: Outline::Thick,
+        role: strings::MASTER.get(lang).to_owned(),
+        remark,
+        severity,
+        is_blocked: !master.missing.is_empty(),
+        ..NodeAppearance::default()
+    }
+}

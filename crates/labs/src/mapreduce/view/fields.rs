@@ -1,0 +1,72 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::mapreduce::{
+    BlockId, MapReduce, Master, Stable, Task, TaskState, Worker, part_name,
+};
+use serde_json::{Map, Value, json};
+
+use crate::mapreduce::Node;
+use crate::mapreduce::query::{MASTER, task_list};
+
+/// Returns a node's state as JSON, or its durable state if it is down.
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(MapReduce::Master(master)) => master_state(master),
+        Some(MapReduce::Worker(worker)) => worker_state(worker),
+        None => node.durable().map_or_else(|| json!({}), |disk| disk_state(node, disk)),
+    };
+    let role = if node.id == MASTER { "master" } else { "worker" };
+    merge_fields([json!({ "role": role }), value])
+}
+
+fn task_states(states: &[TaskState], name: impl Fn(u16) -> Task) -> Map<String, Value> {
+    let state = |work: &TaskState| match (work.completed_by, &work.runs[..]) {
+        (Some(worker), _) => json!({ "done": worker }),
+        (None, []) => json!("idle"),
+        (None, runs) => json!({ "runs": runs.iter().map(|run| run.worker).collect::<Vec<_>>() }),
+    };
+    (0..).zip(states).map(|(index, work)| (name(index).to_string(), state(work))).collect()
+}
+
+fn master_state(master: &Master) -> Value {
+    let done = |states: &[TaskState]| states.iter().filter(|work| work.completed_by.is_some()).count() as u64;
+    let mut all = task_states(&master.maps, Task::Map);
+    all.extend(task_states(&master.reduces, Task::Reduce));
+    let started = master.maps.iter().chain(&master.reduces).map(|work| u64::from(work.attempts)).sum::<u64>();
+    json!({
+        "job": master.jobs_started,
+        "running": master.is_running,
+        "maps": done(&master.maps),
+        "reduces": done(&master.reduces),
+        "started": started,
+        "pieces": master.reduces.iter().map(|work| work.file.len() as u64).sum::<u64>(),
+        "tasks": all,
+        "workers": master.workers.keys().collect::<Vec<_>>(),
+        "missing": master.missing.iter().map(|split| BlockId::Text(*split)).collect::<Vec<_>>(),
+        "finished": master.outcome.job,
+        "counts": master.outcome.counts.iter().flat_map(|lines| lines.iter()).collect::<Vec<_>>(),
+    })
+}
+
+fn worker_state(worker: &Worker) -> Value {
+    let words: Map<String, Value> =
+        worker.maps.iter().map(|(split, words)| (BlockId::Text(*split).to_string(), json!(words))).collect();
+    let counts: Map<String, Value> = (worker.reduced.iter())
+        .map(|(part, reduced)| (part_name(*part).to_string(), json!(reduced.counts)))
+        .collect();
+    json!({
+        "boots": worker.incarnation,
+        "blocks": worker.blocks.keys().collect::<Vec<_>>(),
+        "task": task_list(worker),
+        "words": words,
+        "counts": counts,
+    })
+}
+
+fn disk_state(node: Node<'_>, disk: &Stable) -> Value {
+    match node.id {
+        MASTER => json!({ "job": disk.jobs_started, "finished": disk.outcome.job }),
+        _ => json!({ "boots": disk.incarnation, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),
+    }
+}

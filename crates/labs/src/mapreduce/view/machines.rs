@@ -1,0 +1,82 @@
+//! The master and the workers, in their racks.
+
+use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
+use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::Status;
+
+use super::tasks::Job;
+use crate::mapreduce::query::{MASTER, as_worker, running_tasks};
+use crate::mapreduce::{Node, strings};
+
+/// The width of the master's box relative to a worker's.
+const MASTER_WEIGHT: f64 = 1.5;
+
+pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
+    let nodes: Vec<Node<'_>> = job.world.servers().collect();
+    let weight = |node: &Node<'_>| if node.id == MASTER { MASTER_WEIGHT } else { 1.0 };
+    let unit = area.width / nodes.iter().map(weight).sum::<f64>();
+    let gap = (unit / 14.0).min(6.0);
+    for rack in nodes.chunk_by(|one, other| one.zone == other.zone) {
+        let total = rack.iter().map(weight).sum::<f64>();
+        let mut bounds = area.take_left(unit * total).inset(gap / 2.0, 0.0);
+        let number = rack.first().map_or(0, |node| node.zone) + 1;
+        let title = strings::RACK.fill(diagram.lang(), &[("number", &number.to_string())]);
+        let mut widgets = diagram.widgets(None);
+        widgets.zone(bounds, "", Tint::Neutral);
+        widgets.first_fitting(
+            bounds.take_bottom(17.0).inset(8.0, 0.0),
+            &[&title],
+            font::CAPTION.bold(),
+            ColorToken::InkSoft,
+        );
+        bounds.take_top(gap);
+        let width = bounds.width / total;
+        for node in rack {
+            draw_machine(diagram, bounds.take_left(width * weight(node)).inset(gap / 2.0, 0.0), *node);
+        }
+    }
+}
+
+fn draw_machine(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>) {
+    let style = diagram.node_style(node.id, NodeShape::Box);
+    let (status, color) = (style.status.clone(), style.status_tint.text());
+    if node.id == MASTER {
+        let inside = diagram.node(node.id, rect, &NodeStyle { status: String::new(), ..style });
+        diagram.widgets(node.id).text(inside, &status, font::CAPTION, color);
+        return;
+    }
+    let is_narrow = rect.width < 92.0;
+    let tasks: Vec<Task> = as_worker(node).into_iter().flat_map(running_tasks).collect();
+    let short = |task: &Task| match *task {
+        Task::Map(split) => format!("M{}", split + 1),
+        Task::Reduce(part) => format!("R{}", part_name(part)),
+    };
+    let short = tasks.iter().map(short).collect::<Vec<_>>().join(" ");
+    // The role would displace the ID from a narrow header, or from one that reports a fault.
+    let name = if !is_narrow && node.status == Status::Up { style.name.clone() } else { String::new() };
+    let mut inside = diagram.node(node.id, rect, &NodeStyle { name, status: String::new(), ..style });
+    let label = diagram.localize(strings::BLOCKS);
+    let mut widgets = diagram.widgets(node.id);
+    if is_narrow || !tasks.is_empty() {
+        let (font, color) =
+            if tasks.is_empty() { (font::CAPTION, color) } else { (font::BODY.bold(), ColorToken::Accent) };
+        widgets.first_fitting(inside, &[&status, &short], font, color);
+        return;
+    }
+    let disk = node.durable().into_iter().flat_map(|disk| disk.blocks.keys());
+    let inputs = disk.filter(|block| matches!(block, BlockId::Text(_)));
+    let chips: Vec<Chip> = inputs.map(|block| Chip::new(block.to_string(), Tint::Neutral)).collect();
+    if chips.is_empty() {
+        return;
+    }
+    if inside.width >= font::CAPTION.width_of(label) + 17.0 * chips.len() as f64 {
+        let used = widgets.text(inside, label, font::CAPTION, ColorToken::Quiet);
+        inside.take_left(used);
+    }
+    let row =
+        Rect { width: inside.width.min(19.0 * chips.len() as f64), ..inside.centered(inside.width, 17.0) };
+    for (index, chip) in chips.iter().enumerate() {
+        widgets.chip(row.column(index, chips.len(), 2.0), chip);
+    }
+}

@@ -1,0 +1,51 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::PaxosModel;
+use super::properties;
+use super::strings::{self, setting};
+
+/// Paxos is safe under every fault of the crash-recovery model.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::NO_FALSE_MESSAGES],
+};
+
+/// The timing requirement, needed for liveness but not for safety.
+pub(super) const PHASE_TIMEOUT: SettingConstraint = SettingConstraint {
+    description: strings::TIMING,
+    holds: |settings| settings.number(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
+};
+/// Duelling proposers can pre-empt each other forever (Lamport 2001, section 2.4).
+const RANDOM_BACKOFF: SettingConstraint = SettingConstraint {
+    description: strings::RANDOM_BACKOFF,
+    holds: |settings| {
+        settings.number(setting::PROPOSERS) == 1
+            || settings.choice(setting::BACKOFF) == setting::Backoff::Random
+                && settings.range(setting::BACKOFF_US).0 < settings.range(setting::BACKOFF_US).1
+    },
+};
+
+impl LabAssumptions for PaxosModel {
+    /// Allows twice the progress timeout, because an attempt started before the faults healed may already be
+    /// overdue.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let waits_us = settings
+            .number(setting::CLIENT_RETRY_US)
+            .max(settings.number(setting::QUERY_US))
+            .saturating_mul(4);
+        properties::progress_timeout_us(settings)
+            .saturating_mul(2)
+            .max(waits_us)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        &[PHASE_TIMEOUT, RANDOM_BACKOFF]
+    }
+}

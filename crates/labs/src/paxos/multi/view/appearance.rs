@@ -1,0 +1,97 @@
+//! The summary of each node in Multi-Paxos, with its newest slots for the log table.
+
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::paxos::multi::{BySlot, Entry, Phase, Proposer, Vote};
+
+use super::is_chosen;
+use crate::paxos::multi::query::durable_acceptor_state;
+use crate::paxos::multi::strings::{self, format_entry};
+use crate::paxos::multi::{Node, World};
+use crate::paxos::strings as shared;
+use crate::paxos::view::appearance::ballot_appearance;
+use crate::paxos::view::ballot_epoch;
+
+pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lang) -> NodeAppearance {
+    let (outline, text, severity) = match proposer.phase {
+        Phase::Following => (Outline::Plain, strings::FOLLOWS, Severity::Normal),
+        Phase::Preparing => (Outline::Tentative, shared::BALLOT, Severity::Normal),
+        Phase::Leading => (Outline::Thick, strings::LEADER, Severity::Normal),
+        Phase::Waiting => (Outline::Plain, shared::BACKING_OFF, Severity::Warn),
+    };
+    let ballot = if proposer.phase == Phase::Following { proposer.highest } else { proposer.ballot };
+    let leader = proposer.presumed_leader(node.id).to_string();
+    let remark = text.fill(lang, &[("leader", &leader), ("ballot", &ballot.to_string())]);
+    let base = if ballot.round > 0 { ballot_appearance(ballot) } else { NodeAppearance::default() };
+    NodeAppearance {
+        outline,
+        remark,
+        remark_is_input: true,
+        severity,
+        ..with_log(&proposer.replica.log, base)
+    }
+}
+
+/// Returns the numbers of the latest slots, oldest first.
+fn newest_slots<T>(log: &BySlot<T>) -> Vec<u64> {
+    let mut slots: Vec<u64> = log.iter().rev().take(MAX_VISIBLE_CELLS).map(|(&slot, _)| slot).collect();
+    slots.reverse();
+    slots
+}
+
+/// Adds cells for the latest log slots, oldest first.
+pub(super) fn with_log(log: &BySlot<Entry>, base: NodeAppearance) -> NodeAppearance {
+    let newest = log.iter().rev().take(MAX_VISIBLE_CELLS);
+    let mut cells: Vec<LogCell> = newest
+        .map(|(_, entry)| LogCell { label: format_entry(entry), epoch: 0, is_tentative: false })
+        .collect();
+    cells.reverse();
+    let slots = Some(newest_slots(log));
+    NodeAppearance {
+        cells,
+        log_indices: slots,
+        earlier_cells: log.len().saturating_sub(MAX_VISIBLE_CELLS),
+        ..base
+    }
+}
+
+pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let Some((Some(promised), accepted)) = durable_acceptor_state(node) else {
+        return NodeAppearance::default();
+    };
+    let remark = match accepted.iter().next_back() {
+        Some((slot, vote)) if vote.ballot == promised => {
+            strings::SLOT.fill(lang, &[("slot", &slot.to_string())])
+        }
+        _ => shared::PROMISED.get(lang).to_owned(),
+    };
+    NodeAppearance { remark, ..with_votes(world, accepted, ballot_appearance(promised)) }
+}
+
+fn with_votes(world: World<'_>, accepted: &BySlot<Vote>, base: NodeAppearance) -> NodeAppearance {
+    let newest = accepted.iter().rev().take(MAX_VISIBLE_CELLS);
+    let mut cells: Vec<LogCell> = newest
+        .map(|(&slot, vote)| LogCell {
+            label: format_entry(&vote.entry),
+            epoch: ballot_epoch(vote.ballot),
+            is_tentative: !is_chosen(world, slot, *vote),
+        })
+        .collect();
+    cells.reverse();
+    let slots = Some(newest_slots(accepted));
+    NodeAppearance {
+        cells,
+        log_indices: slots,
+        earlier_cells: accepted.len().saturating_sub(MAX_VISIBLE_CELLS),
+        ..base
+    }
+}
+
+pub(super) fn crashed_appearance(world: World<'_>, node: Node<'_>) -> NodeAppearance {
+    let Some(stable) = node.durable() else { return NodeAppearance::default() };
+    if stable.accepted.is_empty() {
+        with_log(&stable.log.entries(), NodeAppearance::default())
+    } else {
+        with_votes(world, &stable.accepted, NodeAppearance::default())
+    }
+}

@@ -1,0 +1,69 @@
+//! Vote counting shared by the single-decree and Multi-Paxos acceptance trackers.
+
+use std::hash::Hash;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
+
+/// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
+/// are cloned into every snapshot.
+#[derive(Clone, Hash)]
+pub(in crate::paxos) struct VoteTracker<V: Ord, C> {
+    /// The acceptors of each vote, as a bit set indexed by node number.
+    votes: PersistentMap<(u64, V), u64>,
+    /// The first value chosen in each instance.
+    chosen: PersistentMap<u64, C>,
+}
+
+impl<V: Ord, C> Default for VoteTracker<V, C> {
+    fn default() -> Self {
+        Self { votes: PersistentMap::new(), chosen: PersistentMap::new() }
+    }
+}
+
+/// A vote that has a majority as of the current step.
+pub(in crate::paxos) struct ChosenVote<V, C> {
+    /// The instance or log slot.
+    pub(in crate::paxos) instance: u64,
+    /// The vote that has the majority.
+    pub(in crate::paxos) vote: V,
+    /// The value chosen earlier in this instance, if any.
+    pub(in crate::paxos) previous: Option<C>,
+}
+
+impl<V: Ord + Copy, C: Copy + PartialEq> VoteTracker<V, C> {
+    /// Returns the first value chosen in an instance.
+    pub(in crate::paxos) fn chosen(&self, instance: u64) -> Option<C> {
+        self.chosen.get(&instance).copied()
+    }
+
+    /// Records an acceptor's `(instance, vote, value)` acceptances. Returns one that has a majority,
+    /// preferring one that conflicts with an earlier choice.
+    pub(in crate::paxos) fn record(
+        &mut self,
+        votes: impl Iterator<Item = (u64, V, C)>,
+        acceptor: NodeId,
+        is_majority: impl Fn(usize) -> bool,
+    ) -> Option<ChosenVote<V, C>> {
+        let mut choice = None;
+        for (instance, vote, value) in votes {
+            let previous = self.votes.get(&(instance, vote)).copied().unwrap_or(0);
+            let voters = previous | 1 << (acceptor.number() % 64);
+            if voters == previous {
+                continue;
+            }
+            self.votes.insert((instance, vote), voters);
+            if !is_majority(voters.count_ones() as usize) {
+                continue;
+            }
+            let previous = self.chosen(instance);
+            if previous.is_none() {
+                self.chosen.insert(instance, value);
+            }
+            if choice.is_none() || previous.is_some_and(|previous| previous != value) {
+                choice = Some(ChosenVote { instance, vote, previous });
+            }
+        }
+        choice
+    }
+}

@@ -1,0 +1,54 @@
+//! The summary of each node in single-decree Paxos: its role, its ballot and its latest value.
+
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::paxos::{ACCEPTOR, Ballot, PROPOSER, Phase, Proposer};
+
+use super::ballot_epoch;
+use crate::paxos::strings;
+
+/// Returns a node's role, in either variant of Paxos.
+pub(in crate::paxos) fn role_name(node: &faultscope_sim::Node, lang: Lang) -> String {
+    let name = match node.role() {
+        _ if node.id.is_client() => strings::CLIENT,
+        PROPOSER => strings::PROPOSER,
+        ACCEPTOR => strings::ACCEPTOR,
+        _ => strings::LEARNER,
+    };
+    name.get(lang).to_owned()
+}
+
+/// Returns an appearance that shows only a ballot.
+pub(in crate::paxos) fn ballot_appearance(ballot: Ballot) -> NodeAppearance {
+    NodeAppearance {
+        epoch: ballot_epoch(ballot),
+        epoch_label: ballot.to_string(),
+        ..NodeAppearance::default()
+    }
+}
+
+/// Returns the appearance of a client that has sent `request` the given number of times.
+pub(in crate::paxos) fn client_appearance(request: String, attempts: u32, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match attempts {
+        ..=1 => (request, Severity::Normal),
+        _ => (strings::RETRYING.get(lang).to_owned(), Severity::Warn),
+    };
+    NodeAppearance { remark, severity, ..NodeAppearance::default() }
+}
+
+pub(super) fn proposer_appearance(proposer: &Proposer, lang: Lang) -> Option<NodeAppearance> {
+    let (_, attempt) = proposer.attempts.iter().next_back()?;
+    let (outline, text, severity) = match attempt.phase {
+        Phase::Preparing => (Outline::Tentative, strings::BALLOT, Severity::Normal),
+        Phase::Accepting => (Outline::Thick, strings::BALLOT, Severity::Normal),
+        Phase::Waiting => (Outline::Plain, strings::BACKING_OFF, Severity::Warn),
+    };
+    let remark = text.fill(lang, &[("ballot", &attempt.ballot.to_string())]);
+    Some(NodeAppearance {
+        outline,
+        remark,
+        remark_is_input: true,
+        severity,
+        ..ballot_appearance(attempt.ballot)
+    })
+}

@@ -1,0 +1,241 @@
+//! The contents of the single-decree diagram, which shows the instance of the most recent ballot.
+
+pub(super) mod appearance;
+pub(super) mod controls;
+pub(super) mod diagram;
+mod fields;
+mod history;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
+use faultscope_sim::Action;
+
+use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
+use self::controls::{crash_acceptor, running};
+use self::diagram::{BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint};
+use self::history::PaxosHistory;
+use super::model::{MAX_INSTANCE, MAX_PROPOSERS, PaxosModel};
+use super::properties::acceptance_tracker::learned_vote;
+use super::query::durable_slots;
+use super::strings::{self, command};
+use super::{Node, World};
+
+struct PaxosDiagramSource<'a> {
+    world: World<'a>,
+    history: &'a PaxosHistory,
+    lang: Lang,
+    /// Whether a violation involving the values may be shown.
+    is_violated: bool,
+}
+
+impl LabView for PaxosModel {
+    type History = PaxosHistory;
+
+    const FORMATTERS: Formatters<Paxos> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Paxos> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        role_name(&node, lang)
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let with_value = |text: LocalizedText, value: u32| text.fill(lang, &[("value", &value.to_string())]);
+        let appearance = match node.machine() {
+            Some(Paxos::Proposer(proposer)) => proposer_appearance(proposer, lang),
+            Some(Paxos::Acceptor(acceptor)) => {
+                acceptor.slots.iter().next_back().map(|(_, slot)| NodeAppearance {
+                    remark: slot.accepted.map_or_else(
+                        || strings::PROMISED.get(lang).to_owned(),
+                        |vote| with_value(strings::HAS_ACCEPTED, vote.value),
+                    ),
+                    ..ballot_appearance(slot.promised)
+                })
+            }
+            Some(Paxos::Learner(learner)) => {
+                learner.learned.iter().next_back().map(|(_, vote)| NodeAppearance {
+                    remark: with_value(strings::HAS_LEARNED, vote.value),
+                    ..NodeAppearance::default()
+                })
+            }
+            Some(Paxos::Client(client)) => client
+                .call
+                .map(|call| client_appearance(with_value(strings::WANTS, call.value), call.attempts, lang)),
+            None => None,
+        };
+        NodeAppearance { role: role_name(&node, lang), ..appearance.unwrap_or_default() }
+    }
+
+    fn draw(&self, world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
+        let is_violated = diagram.violation("agreement").or(diagram.violation("learned-is-chosen")).is_some();
+        diagram::draw(
+            &world,
+            &PaxosDiagramSource { world, history, lang: diagram.lang(), is_violated },
+            diagram,
+        );
+    }
+
+    /// Styles a message with its name and the value that it carries or, if it has none, its ballot.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        _: Lang,
+    ) -> MessageStyle {
+        let is_for_learner = matches!(world.node(to).and_then(Node::machine), Some(Paxos::Learner(_)));
+        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
+        match *message {
+            Message::Promise { accepted: Some(vote), .. } => name.with_payload(vote_chip(vote)),
+            Message::Prepare { ballot, .. }
+            | Message::Promise { ballot, .. }
+            | Message::Nack { promised: ballot, .. } => name.with_payload(ballot_chip(ballot)),
+            Message::Accepted { ballot, value, .. } if is_for_learner => {
+                MessageStyle::default().with_payload(vote_chip(Vote { ballot, value }))
+            }
+            Message::Accept { ballot, value, .. } | Message::Accepted { ballot, value, .. } => {
+                name.with_payload(vote_chip(Vote { ballot, value }))
+            }
+            Message::Request { value, .. } | Message::Answer { value, .. } => {
+                name.with_payload(Chip::new(value.to_string(), Tint::Neutral))
+            }
+            Message::Query { .. } => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let used = world.servers().filter_map(|node| Some(*durable_slots(node)?.iter().next_back()?.0));
+        let instance = (used.max().unwrap_or(0) + 1).min(MAX_INSTANCE);
+        let proposals =
+            running(&world, PROPOSER).take(2).zip(7..).map(|(node, value): (_, u32)| Action::Command {
+                node,
+                tokens: vec!["propose".to_owned(), instance.to_string(), value.to_string()],
+            });
+        let is_busy = |id: &NodeId| {
+            let machine = world.node(*id).and_then(Node::machine);
+            matches!(machine, Some(Paxos::Proposer(proposer)) if !proposer.attempts.is_empty())
+        };
+        let proposer = running(&world, PROPOSER).find(is_busy).or_else(|| running(&world, PROPOSER).next());
+        vec![
+            Control::button(strings::PROPOSE_TWO_VALUES, proposals),
+            Control::crash(strings::CRASH_PROPOSER, &world, proposer),
+            crash_acceptor(&world),
+            Control::heal(&world),
+        ]
+    }
+
+    /// Returns the epoch of the highest ballot in the latest instance known to any acceptor.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let newest = world.servers().filter_map(|node| {
+            let (&instance, slot) = durable_slots(node)?.iter().next_back()?;
+            Some((instance, slot.promised))
+        });
+        newest.max().map_or(0, |(_, ballot)| ballot_epoch(ballot))
+    }
+}
+
+fn vote_chip(vote: Vote) -> Chip {
+    Chip::new(vote.value.to_string(), ballot_tint(vote.ballot))
+}
+
+impl PaxosDiagramSource<'_> {
+    fn slot(&self, id: NodeId) -> Option<&InstanceState> {
+        durable_slots(self.world.node(id)?)?.get(&self.history.instance())
+    }
+
+    fn is_chosen(&self, value: u32) -> bool {
+        self.history.chosen().iter().any(|chosen| chosen.value == value)
+    }
+
+    /// Returns what a proposer or learner has learned, in red if another value or none was chosen first.
+    fn learned(&self, id: NodeId) -> Option<CaptionedValue> {
+        let (node, instance) = (self.world.node(id)?, self.history.instance());
+        let vote = match node.machine() {
+            Some(machine) => learned_vote(machine, instance)?,
+            None => *node.durable()?.learned.get(&instance)?,
+        };
+        let first = self.history.chosen().first();
+        Some(match self.is_violated && first.is_none_or(|first| first.value != vote.value) {
+            true => CaptionedValue {
+                chip: wrong_chip(vote.value),
+                caption: strings::WRONG.get(self.lang).to_owned(),
+            },
+            false => {
+                CaptionedValue { chip: vote_chip(vote), caption: strings::LEARNED.get(self.lang).to_owned() }
+            }
+        })
+    }
+}
+
+fn wrong_chip(value: u32) -> Chip {
+    Chip::new(value.to_string(), Tint::Danger).with_state(ChipState::Lost)
+}
+
+impl DiagramSource for PaxosDiagramSource<'_> {
+    fn headline(&self) -> (String, String, Tint) {
+        let instance =
+            strings::INSTANCE.fill(self.lang, &[("instance", &self.history.instance().to_string())]);
+        let fill = |text: LocalizedText, first: &Vote, second: &Vote| {
+            text.fill(
+                self.lang,
+                &[("first", &first.value.to_string()), ("second", &second.value.to_string())],
+            )
+        };
+        match self.history.chosen() {
+            [] => (strings::NOTHING_CHOSEN.get(self.lang).to_owned(), instance, Tint::Neutral),
+            [only] => (fill(strings::CHOSEN, only, only), instance, Tint::Ok),
+            [first, second, ..] => (fill(strings::BOTH_CHOSEN, first, second), instance, Tint::Danger),
+        }
+    }
+
+    fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>) {
+        let attempt = self.history.attempts.get(&id);
+        let attempt = attempt.filter(|attempt| attempt.progress.instance == self.history.instance());
+        let proposed = attempt.map(|attempt| {
+            let value = attempt.value.unwrap_or(attempt.own);
+            let text = if value == attempt.own { strings::OWN_VALUE } else { strings::ADOPTED };
+            let chip =
+                vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(!self.is_chosen(value));
+            CaptionedValue { chip, caption: text.fill(self.lang, &[("own", &attempt.own.to_string())]) }
+        });
+        (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
+    }
+
+    fn promise(&self, id: NodeId) -> Option<Ballot> {
+        self.slot(id).map(|slot| slot.promised)
+    }
+
+    fn storage(&self, id: NodeId) -> StoredValues<'_> {
+        let accepted = self.slot(id).and_then(|slot| slot.accepted).map(|vote| CaptionedValue {
+            chip: match self.history.chosen() {
+                [_, second] if self.is_violated && second.value == vote.value => wrong_chip(vote.value),
+                _ => vote_chip(vote).pending_if(!self.is_chosen(vote.value)),
+            },
+            caption: strings::IN_BALLOT.fill(self.lang, &[("ballot", &vote.ballot.to_string())]),
+        });
+        StoredValues::Value(accepted.or_else(|| self.learned(id)))
+    }
+}
+
+/// Maps a ballot to the 1-based epoch that determines its tint, preserving order.
+pub(super) fn ballot_epoch(ballot: Ballot) -> u64 {
+    let round = u64::from(ballot.round).saturating_sub(1);
+    round * MAX_PROPOSERS + u64::from(ballot.proposer.number()).min(MAX_PROPOSERS)
+}
+
+/// Formats an epoch as the ballot that it represents.
+pub(super) fn epoch_label(epoch: u64) -> String {
+    match epoch.checked_sub(1) {
+        Some(index) => format!("{}.n{}", index / MAX_PROPOSERS + 1, index % MAX_PROPOSERS + 1),
+        None => String::new(),
+    }
+}

@@ -1,0 +1,46 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::ChallengeModel;
+use super::strings::{self, setting};
+
+/// The least time that a program gets to recover after the last fault, in microseconds. It allows for retries and
+/// election timeouts of a few seconds.
+const RECOVERY_TIME_US: u64 = 8_000_000;
+
+/// The fault model. It omits duplication, because clients send each request once and a duplicate would count as
+/// a second request.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &[
+        FaultKind::Crash,
+        FaultKind::Pause,
+        FaultKind::Partition,
+        FaultKind::OneWayPartition,
+        FaultKind::Loss,
+        FaultKind::Latency,
+        FaultKind::SlowDisk,
+        FaultKind::Reordering,
+        FaultKind::SlowProcessor,
+    ],
+    max_down_percent: 100,
+    other: &[strings::DISK_SURVIVES],
+};
+
+impl LabAssumptions for ChallengeModel {
+    /// Returns the recovery time plus the time that one client needs to visit every server twice.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let request_us = settings.range(setting::THINK_US).1 + settings.round_trip_us();
+        RECOVERY_TIME_US + 2 * settings.number(setting::SERVERS) * request_us
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        &[SettingConstraint {
+            description: strings::LONG_TIMEOUT,
+            holds: |settings| settings.number(setting::TIMEOUT_US) >= 8 * settings.round_trip_us(),
+        }]
+    }
+}

@@ -1,0 +1,129 @@
+//! The model: each challenge's settings, cluster and commands.
+
+use std::sync::Arc;
+
+use faultscope_framework::lab::ClusterSpec;
+use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
+use faultscope_framework::lab::model::{LabModel, TypedCluster};
+use faultscope_framework::lab::schema::{CommandSchema, ParsedCommand, Setting, Settings, engine_settings};
+use faultscope_sandbox::Program;
+use faultscope_sim::{ParseCommandError, Property, StepKind, TypedFactory};
+
+use super::protocol::client::next_request;
+use super::protocol::server::Call;
+use super::protocol::state_machine::PlaygroundNode;
+use super::protocol::{Challenge, Operation, Params, Request, abbreviate};
+use super::strings::{command_name, setting};
+use super::{World, properties};
+
+pub(super) struct ChallengeModel {
+    pub(super) challenge: Challenge,
+    pub(super) task: &'static CodingTask,
+    pub(super) commands: &'static [CommandSchema],
+    pub(super) parse_command: fn(&[&str]) -> Result<Request, ParseCommandError>,
+}
+
+/// Parses a command of a challenge.
+pub(super) fn parse(
+    challenge: Challenge,
+    commands: &[CommandSchema],
+    words: &[&str],
+) -> Result<Request, ParseCommandError> {
+    let parsed = ParsedCommand::parse(commands, words)?;
+    let number = |index| parsed.number(index);
+    let operation = match (parsed.name, challenge) {
+        (command_name::ECHO, _) => Operation::Echo,
+        (command_name::GENERATE, _) => Operation::Generate,
+        (command_name::BROADCAST, _) => Operation::Broadcast,
+        (command_name::ADD, _) => Operation::Add { delta: number(1) },
+        (command_name::LEADER, _) => Operation::GetLeader,
+        (command_name::WRITE, _) => Operation::Write { key: number(1), value: number(2) },
+        (command_name::CAS, _) => Operation::CompareAndSet { key: number(1), from: number(2), to: number(3) },
+        (_, Challenge::Broadcast) => Operation::ReadMessages,
+        (_, Challenge::Counter) => Operation::ReadCounter,
+        _ => Operation::ReadKey { key: number(1) },
+    };
+    Ok(Request { server: parsed.node(0), operation })
+}
+
+pub(super) fn handler_call(
+    world: &faultscope_sim::World,
+    step: &faultscope_sim::Step,
+) -> Option<HandlerCall> {
+    let world = World::from(world);
+    let servers = || world.servers().filter_map(|node| Some((node.id, node.machine()?.server()?)));
+    let runs_handler =
+        matches!(step.kind, StepKind::Boot | StepKind::Restart | StepKind::Deliver | StepKind::Timer);
+    let current = servers().find(|(id, _)| runs_handler && step.node == Some(*id));
+    let (node, server) = current.or_else(|| servers().find(|(_, server)| server.failure().is_some()))?;
+    let argument = match &server.call {
+        Call::Init => String::new(),
+        Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),
+        Call::OnMessage(from, body) => format!(r#"{{"src":"{from}","body":{}}}"#, abbreviate(body, 400)),
+        Call::OnTimer(name) => name.to_string(),
+    };
+    Some(HandlerCall {
+        node,
+        handler: server.call.handler(),
+        argument,
+        log: server.log.iter().map(ToString::to_string).collect(),
+        error: server.failure().map(|failure| (failure.kind.to_string(), failure.line)),
+    })
+}
+
+impl ChallengeModel {
+    /// Returns whether updates stop after a while, so that the replicas can converge.
+    fn converges(&self) -> bool {
+        matches!(self.challenge, Challenge::Broadcast | Challenge::Counter)
+    }
+}
+
+impl LabModel for ChallengeModel {
+    type Machine = PlaygroundNode;
+
+    fn settings(&self) -> Vec<Setting> {
+        let mut settings = vec![
+            setting::CODE.code(),
+            setting::SERVERS.number(1..=9, 3),
+            setting::CLIENTS.number(0..=4, 2),
+            setting::THINK_US.range((100_000, 200_000)).within(1_000..=1_000_000),
+            setting::TIMEOUT_US.micros(1_000_000).within(10_000..=5_000_000),
+        ];
+        if self.converges() {
+            settings.push(setting::UPDATE_WINDOW.number(1..=100, 22));
+        }
+        settings.extend(engine_settings((10_000, 30_000), (1_000, 3_000)));
+        settings
+    }
+
+    fn commands(&self) -> &'static [CommandSchema] {
+        self.commands
+    }
+
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
+        let servers = settings.number(setting::SERVERS) as u16;
+        let params = Params {
+            challenge: self.challenge,
+            program: Program::new(&self.task.source(settings)),
+            servers,
+            update_window: if self.converges() { settings.number(setting::UPDATE_WINDOW) } else { 0 },
+            timeout_us: settings.number(setting::TIMEOUT_US),
+        };
+        let workload = Some(settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request));
+        let factory = TypedFactory { params: Arc::new(params), workload, parse_command: self.parse_command };
+        ClusterSpec::new(&[(servers, 0)], settings.number(setting::CLIENTS) as u16, factory)
+    }
+
+    fn properties(&self, settings: &Settings) -> Vec<Property> {
+        let mut properties = properties::all(self.challenge);
+        // Without clients there are no requests, so liveness has no obligation to meet.
+        for property in &mut properties {
+            property.had_obligation &= settings.number(setting::CLIENTS) > 0;
+        }
+        properties
+    }
+
+    fn coding_task(&self) -> Option<&'static CodingTask> {
+        Some(self.task)
+    }
+}

@@ -1,0 +1,173 @@
+//! A client, which sends each request once and interprets the reply, and the workload of each challenge.
+
+use faultscope_core::collections::VecMap;
+use faultscope_core::{Effects, Environment, Input, NodeId};
+use serde::Serialize;
+use serde_json::Value;
+
+use super::state_machine::PlaygroundNode;
+use super::{
+    Answer, Challenge, Message, Note, Operation, Params, Reply, Request, Timer, abbreviate, message_id,
+};
+
+const KEY_DOES_NOT_EXIST: u64 = 20;
+const PRECONDITION_FAILED: u64 = 22;
+/// The time for which one key is written, in microseconds. Changing keys limits the writes of unknown outcome that
+/// the linearizability checker must order.
+const KEY_LIFETIME_US: u64 = 2_000_000;
+/// The largest value that is written. It is small so that a compare-and-set often succeeds.
+pub(in crate::playground) const MAX_VALUE: u32 = 5;
+pub(in crate::playground) const MAX_DELTA: u32 = 9;
+const EXCERPT_CHARS: usize = 120;
+
+/// A client and its pending requests, by operation id.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(in crate::playground) struct Client {
+    pub(in crate::playground) pending: VecMap<u64, Request>,
+}
+
+impl Client {
+    pub(in crate::playground) fn handle(
+        &mut self,
+        input: Input<PlaygroundNode>,
+        fx: &mut Effects<'_, PlaygroundNode>,
+    ) {
+        match input {
+            Input::Command { op, body: request } => {
+                let json = request_body(request.operation, message_id(op)).into();
+                fx.send(
+                    request.server,
+                    Message { kind: request.operation.kind().into(), is_reply: false, json },
+                );
+                fx.set_timer(Timer::Request(op), fx.params().timeout_us);
+                self.pending.insert(op, request);
+            }
+            Input::Message { body, .. } => {
+                let reply: Value = serde_json::from_str(&body.json).unwrap_or_default();
+                let is_answered = |op: &&u64| reply["in_reply_to"] == message_id(**op);
+                let op = self.pending.keys().find(is_answered).copied();
+                let Some((op, request)) = op.and_then(|op| Some((op, self.pending.remove(&op)?))) else {
+                    return fx.note(Note::Ignored);
+                };
+                let msg_id = message_id(op);
+                let answer = interpret(request.operation, msg_id, &reply, &fx.node_config().servers);
+                let (answer, excerpt) =
+                    (answer.unwrap_or(Answer::Malformed), abbreviate(&body.json, EXCERPT_CHARS));
+                fx.cancel_timer(Timer::Request(op));
+                fx.reply(op, Reply { request, msg_id, answer, excerpt });
+            }
+            Input::Timer(Timer::Request(op)) => {
+                if let Some(request) = self.pending.remove(&op) {
+                    let (answer, excerpt) = (Answer::Timeout, String::new());
+                    fx.reply(op, Reply { request, msg_id: message_id(op), answer, excerpt });
+                }
+            }
+            Input::Timer(Timer::Program(_)) => {}
+        }
+    }
+}
+
+fn echo_text(msg_id: u64) -> String {
+    format!("Please echo {msg_id}")
+}
+
+/// Returns the JSON body of a request.
+pub(in crate::playground) fn request_body(operation: Operation, msg_id: u64) -> String {
+    let fields = match operation {
+        Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
+        Operation::Broadcast => format!(r#","message":{msg_id}"#),
+        _ => operation.arguments().into_iter().map(|(name, value)| format!(r#","{name}":{value}"#)).collect(),
+    };
+    format!(r#"{{"type":"{}"{fields},"msg_id":{msg_id}}}"#, operation.kind())
+}
+
+/// Returns the form of a successful reply, for error messages.
+pub(in crate::playground) fn expected_reply(operation: Operation, msg_id: u64) -> String {
+    let fields = match operation {
+        Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
+        Operation::Generate => r#","id":…"#.to_owned(),
+        Operation::ReadMessages => r#","messages":[1,2,…]"#.to_owned(),
+        Operation::ReadCounter | Operation::ReadKey { .. } => r#","value":0|1|…"#.to_owned(),
+        Operation::GetLeader => r#","term":0|1|…,"leader":"n1"|…|null"#.to_owned(),
+        _ => String::new(),
+    };
+    format!(r#"{{"type":"{}_ok"{fields}}}"#, operation.kind())
+}
+
+/// Returns the meaning of a reply, or `None` if it is malformed.
+fn interpret(operation: Operation, msg_id: u64, reply: &Value, servers: &[NodeId]) -> Option<Answer> {
+    let kind = reply["type"].as_str()?;
+    if kind == "error" {
+        return Some(match (operation, reply["code"].as_u64()?) {
+            (Operation::ReadKey { .. }, KEY_DOES_NOT_EXIST) => Answer::Missing,
+            (Operation::CompareAndSet { .. }, KEY_DOES_NOT_EXIST | PRECONDITION_FAILED) => Answer::Mismatch,
+            (_, code) => Answer::Error(code),
+        });
+    }
+    if kind.strip_suffix("_ok") != Some(operation.kind()) {
+        return None;
+    }
+    match operation {
+        Operation::Echo => (reply["echo"] == echo_text(msg_id)).then_some(Answer::Done),
+        Operation::Generate => (!reply["id"].is_null()).then(|| Answer::Id(reply["id"].to_string())),
+        Operation::ReadMessages => reply["messages"]
+            .as_array()?
+            .iter()
+            .map(Value::as_u64)
+            .collect::<Option<_>>()
+            .map(Answer::Messages),
+        Operation::ReadKey { .. } if reply.get("value")?.is_null() => Some(Answer::Missing),
+        Operation::ReadCounter | Operation::ReadKey { .. } => reply["value"].as_u64().map(Answer::Value),
+        Operation::GetLeader => {
+            let leader = match &reply["leader"] {
+                Value::Null => None,
+                leader => Some(leader.as_str()?.parse().ok().filter(|id| servers.contains(id))?),
+            };
+            Some(Answer::Leader { term: reply["term"].as_u64()?, leader })
+        }
+        Operation::Broadcast
+        | Operation::Add { .. }
+        | Operation::Write { .. }
+        | Operation::CompareAndSet { .. } => Some(Answer::Done),
+    }
+}
+
+/// Generates a client's request with this 0-based number. Requests other than updates and key-value operations
+/// go to the servers in turn, so that each is polled regularly.
+pub(in crate::playground) fn next_request(
+    params: &Params,
+    client: NodeId,
+    number: u64,
+    env: &mut dyn Environment,
+) -> Request {
+    let servers = u64::from(params.servers);
+    let in_turn = (number + u64::from(client.number() - 1) * servers.div_ceil(2)) % servers;
+    let current_key = env.now_us() / KEY_LIFETIME_US;
+    let mut draw = |label, count: u32| if count > 1 { u64::from(env.choose(label, count)) } else { 0 };
+    let is_update = number < params.update_window && draw("update", 5) < 3;
+    let operation = match params.challenge {
+        Challenge::Echo => Operation::Echo,
+        Challenge::UniqueIds => Operation::Generate,
+        Challenge::Broadcast if is_update => Operation::Broadcast,
+        Challenge::Broadcast => Operation::ReadMessages,
+        Challenge::Counter if is_update => Operation::Add { delta: 1 + draw("delta", MAX_DELTA) },
+        Challenge::Counter => Operation::ReadCounter,
+        Challenge::LeaderElection => Operation::GetLeader,
+        Challenge::KeyValue => match draw("operation", 10) {
+            0..3 => Operation::Write { key: current_key, value: 1 + draw("value", MAX_VALUE) },
+            3..5 => {
+                let (from, to) = (1 + draw("value", MAX_VALUE), 1 + draw("value", MAX_VALUE));
+                Operation::CompareAndSet { key: current_key, from, to }
+            }
+            // Reading an older key checks that its value has survived later faults.
+            5 => Operation::ReadKey { key: current_key.saturating_sub(1 + draw("age", 3)) },
+            _ => Operation::ReadKey { key: current_key },
+        },
+    };
+    let index = match operation {
+        Operation::Echo | Operation::Generate | Operation::GetLeader => in_turn,
+        Operation::ReadMessages | Operation::ReadCounter => in_turn,
+        _ => draw("server", params.servers.into()),
+    };
+    Request { server: NodeId::server(index as u16 + 1), operation }
+}

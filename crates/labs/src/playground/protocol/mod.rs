@@ -1,0 +1,293 @@
+//! The playground's state machines, and the values that its servers and clients exchange.
+
+pub(super) mod client;
+pub(super) mod server;
+pub(super) mod state_machine;
+
+use std::ops::Bound;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use faultscope_core::collections::VecSet;
+use faultscope_core::{NodeId, Outcome};
+use faultscope_sandbox::Program;
+use serde::ser::SerializeMap;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+
+/// The longest message type that is used as a name, in bytes.
+const MAX_NAME_LEN: usize = 32;
+/// The number of distinct names per process. They are never freed.
+const MAX_NAMES: usize = 4_096;
+/// The name of a message whose type is missing or unusable.
+const DEFAULT_NAME: &str = "message";
+
+/// The problem that the servers must solve.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Challenge {
+    #[default]
+    Echo,
+    UniqueIds,
+    Broadcast,
+    Counter,
+    LeaderElection,
+    KeyValue,
+}
+
+/// The parameters of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) struct Params {
+    pub(super) challenge: Challenge,
+    #[serde(skip)]
+    pub(super) program: Program,
+    pub(super) servers: u16,
+    /// The number of initial requests per client that may be updates. It is 0 unless replicas must converge.
+    pub(super) update_window: u64,
+    /// The time that a client waits for a reply, in microseconds.
+    pub(super) timeout_us: u64,
+}
+
+/// A Maelstrom message body.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Message {
+    /// The body's `type`, or an empty string.
+    pub(super) kind: Arc<str>,
+    /// Whether the body has an `in_reply_to` field.
+    pub(super) is_reply: bool,
+    /// The body as JSON text.
+    pub(super) json: Arc<str>,
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        static NAMES: Mutex<VecSet<&str>> = Mutex::new(VecSet::new());
+        let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+        let known =
+            names.range::<str>((Bound::Included(&*self.kind), Bound::Included(&*self.kind))).next().copied();
+        known.unwrap_or_else(|| {
+            if !(1..=MAX_NAME_LEN).contains(&self.kind.len()) || names.len() >= MAX_NAMES {
+                return DEFAULT_NAME;
+            }
+            let name = &*String::from(&*self.kind).leak();
+            names.insert(name);
+            name
+        })
+    }
+
+    fn is_reply(&self) -> bool {
+        self.is_reply
+    }
+}
+
+impl Serialize for Message {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(Some(1))?;
+        map.serialize_entry(faultscope_core::Message::name(self), &parse_for_display(&self.json))?;
+        map.end()
+    }
+}
+
+/// Parses a program's JSON for traces and the inspector, which have no floats: those become strings. Text that
+/// JavaScript accepts but Rust does not, such as very deep nesting, is returned as a string too.
+pub(super) fn parse_for_display(json: &str) -> Value {
+    fn quote_floats(value: &mut Value) {
+        match value {
+            Value::Number(number) if number.is_f64() => *value = number.to_string().into(),
+            Value::Array(items) => items.iter_mut().for_each(quote_floats),
+            Value::Object(fields) => fields.values_mut().for_each(quote_floats),
+            _ => {}
+        }
+    }
+    let mut value = serde_json::from_str(json).unwrap_or_else(|_| json.into());
+    quote_floats(&mut value);
+    value
+}
+
+/// Shortens text to `max_chars` characters, ending in an ellipsis.
+pub(super) fn abbreviate(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
+/// A timer of a server or a client.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Timer {
+    /// A program's timer, with its name as JSON.
+    Program(Arc<str>),
+    /// The timeout of the request with this operation id.
+    Request(u64),
+}
+
+impl faultscope_core::Timer for Timer {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Program(_) => "timer",
+            Self::Request(_) => "request timeout",
+        }
+    }
+}
+
+/// An operation that a client requests from a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Operation {
+    Echo,
+    Generate,
+    /// Broadcasts the request's `msg_id`, which is unique in the run.
+    Broadcast,
+    ReadMessages,
+    Add {
+        delta: u64,
+    },
+    ReadCounter,
+    GetLeader,
+    ReadKey {
+        key: u64,
+    },
+    Write {
+        key: u64,
+        value: u64,
+    },
+    CompareAndSet {
+        key: u64,
+        from: u64,
+        to: u64,
+    },
+}
+
+impl Operation {
+    /// Returns the name and value of each argument that the client has chosen.
+    pub(super) fn arguments(self) -> Vec<(&'static str, u64)> {
+        match self {
+            Self::Add { delta } => vec![("delta", delta)],
+            Self::ReadKey { key } => vec![("key", key)],
+            Self::Write { key, value } => vec![("key", key), ("value", value)],
+            Self::CompareAndSet { key, from, to } => vec![("key", key), ("from", from), ("to", to)],
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the `type` of the request.
+    pub(super) const fn kind(self) -> &'static str {
+        match self {
+            Self::Echo => "echo",
+            Self::Generate => "generate",
+            Self::Broadcast => "broadcast",
+            Self::ReadMessages | Self::ReadCounter | Self::ReadKey { .. } => "read",
+            Self::Add { .. } => "add",
+            Self::GetLeader => "leader",
+            Self::Write { .. } => "write",
+            Self::CompareAndSet { .. } => "cas",
+        }
+    }
+}
+
+/// A client's command: an operation and the server to send it to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Request {
+    pub(super) server: NodeId,
+    pub(super) operation: Operation,
+}
+
+impl Serialize for Request {
+    /// Writes the arguments at the top level, where `faultscope history` expects them.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("server", &self.server)?;
+        map.serialize_entry("type", self.operation.kind())?;
+        for (name, value) in self.operation.arguments() {
+            map.serialize_entry(name, &value)?;
+        }
+        map.end()
+    }
+}
+
+impl faultscope_core::Command for Request {
+    fn name(&self) -> &'static str {
+        self.operation.kind()
+    }
+}
+
+/// Returns the `msg_id` of the request with the simulator's operation id `op`. Maelstrom counts from 1.
+pub(super) const fn message_id(op: u64) -> u64 {
+    op + 1
+}
+
+/// The meaning of a server's reply.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Answer {
+    /// The operation succeeded and returned nothing else of interest.
+    Done,
+    /// A generated id, as JSON.
+    Id(String),
+    Messages(Arc<[u64]>),
+    Value(u64),
+    /// The key does not exist.
+    Missing,
+    /// A compare-and-set found another value, or none.
+    Mismatch,
+    Leader {
+        term: u64,
+        leader: Option<NodeId>,
+    },
+    /// An error with a Maelstrom error code.
+    Error(u64),
+    /// The reply does not have the required form.
+    Malformed,
+    /// No reply arrived in time.
+    Timeout,
+}
+
+/// The error codes which state that an operation did not happen. After any other, its outcome is unknown.
+const DEFINITE_ERROR_CODES: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
+
+/// The result of a request, as its client reports it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) struct Reply {
+    pub(super) request: Request,
+    pub(super) msg_id: u64,
+    pub(super) answer: Answer,
+    /// The start of the reply's body, or an empty string after a timeout.
+    #[serde(skip)]
+    pub(super) excerpt: String,
+}
+
+impl Reply {
+    pub(super) fn is_ok(&self) -> bool {
+        faultscope_core::Reply::outcome(self) == Outcome::Ok
+    }
+}
+
+impl faultscope_core::Reply for Reply {
+    fn outcome(&self) -> Outcome {
+        match &self.answer {
+            Answer::Error(code) if DEFINITE_ERROR_CODES.contains(code) => Outcome::Fail,
+            Answer::Error(_) | Answer::Malformed | Answer::Timeout => Outcome::Info,
+            _ => Outcome::Ok,
+        }
+    }
+}
+
+/// An entry in the event log.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Note {
+    /// The program's `onTimer` ran.
+    TimerRan { name: Arc<str> },
+    /// The program logged a line.
+    Logged { text: Arc<str> },
+    /// The program failed, and the server does nothing more until it restarts.
+    Stopped { error: String },
+    /// A client received a message that answers none of its pending requests.
+    Ignored,
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::TimerRan { .. } => "timer ran",
+            Self::Logged { .. } => "logged",
+            Self::Stopped { .. } => "stopped",
+            Self::Ignored => "ignored",
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! The state machine of the playground's nodes, which passes each input to a server or a client.
+
+use std::sync::Arc;
+
+use faultscope_core::{Effects, Input, Protocol};
+use serde::Serialize;
+
+use super::client::Client;
+use super::server::Server;
+use super::{Message, Note, Params, Reply, Request, Timer};
+
+/// A node of the playground.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(in crate::playground) enum PlaygroundNode {
+    Server(Server),
+    Client(Client),
+}
+
+impl PlaygroundNode {
+    pub(in crate::playground) const fn server(&self) -> Option<&Server> {
+        if let Self::Server(server) = self { Some(server) } else { None }
+    }
+}
+
+impl Protocol for PlaygroundNode {
+    type Message = Message;
+    type Timer = Timer;
+    type Command = Request;
+    type Reply = Reply;
+    type Note = Note;
+    type Params = Params;
+    /// The JSON value that the program has persisted.
+    type Stable = Option<Arc<str>>;
+
+    fn boot(stable: Self::Stable, fx: &mut Effects<'_, Self>) -> Self {
+        match fx.id().is_client() {
+            true => Self::Client(Client::default()),
+            false => Self::Server(Server::boot(stable.as_deref(), fx)),
+        }
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match self {
+            Self::Server(server) => server.handle(input, fx),
+            Self::Client(client) => client.handle(input, fx),
+        }
+    }
+}

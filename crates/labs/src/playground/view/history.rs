@@ -1,0 +1,52 @@
+//! Records the results that the clients have observed, for the diagram.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_sim::History;
+
+use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{Answer, Operation, Reply};
+use crate::playground::{Step, World};
+
+/// The clients' view of the run.
+#[derive(Clone, Default)]
+pub(in crate::playground) struct Observations {
+    pub(super) cost: OperationCost,
+    /// Each server's latest reply, excluding acknowledgements of broadcasts and additions.
+    pub(super) latest: VecMap<NodeId, Observation>,
+    /// The messages whose broadcast was acknowledged. The workload bounds their number.
+    acknowledged: VecSet<u64>,
+    /// The sum of the acknowledged additions.
+    sum: u64,
+}
+
+/// A reply, and what the server should eventually return as of that time.
+#[derive(Clone)]
+pub(super) struct Observation {
+    pub(super) reply: Reply,
+    /// The acknowledged messages that the reply lacks.
+    pub(super) missing: Vec<u64>,
+    /// The sum of the acknowledged additions.
+    pub(super) sum: u64,
+}
+
+impl History<PlaygroundNode> for Observations {
+    fn record(&mut self, _: World<'_>, step: Step<'_>) {
+        self.cost.record(&step);
+        let Some(reply) = step.reply() else { return };
+        match (reply.request.operation, &reply.answer) {
+            (Operation::Broadcast, Answer::Done) => drop(self.acknowledged.insert(reply.msg_id)),
+            (Operation::Add { delta }, Answer::Done) => self.sum += delta,
+            (_, answer) => {
+                let is_missing =
+                    |message: &u64| matches!(answer, Answer::Messages(read) if !read.contains(message));
+                let missing = self.acknowledged.iter().copied().filter(is_missing).collect();
+                self.latest.insert(
+                    reply.request.server,
+                    Observation { reply: reply.clone(), missing, sum: self.sum },
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,253 @@
+//! The diagram: the cost of operations, above a circle of servers. Each server shows the program's own label and
+//! its latest answer to a client.
+
+mod fields;
+mod history;
+
+use faultscope_core::{Message as _, NodeId};
+use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::layout::{self, CircleLabels};
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_scene::{Anchor, ColorToken, Rect};
+use faultscope_sim::Status;
+use serde_json::{Map, Value};
+
+use self::fields::{cheap_state, state};
+use self::history::{Observation, Observations};
+use super::model::ChallengeModel;
+use super::properties::leader_name;
+use super::protocol::state_machine::PlaygroundNode;
+use super::protocol::{Answer, Challenge, Message, Operation, Reply, Request, abbreviate, parse_for_display};
+use super::{Node, World, strings};
+
+/// The `node.show` colour index for red, which follows the eight owner colours.
+const RED: u8 = 9;
+/// The longest payload shown on a message, in characters.
+const MAX_PAYLOAD_CHARS: usize = 14;
+const LINE_HEIGHT: f64 = 16.0;
+
+impl LabView for ChallengeModel {
+    type History = Observations;
+
+    const FORMATTERS: Formatters<PlaygroundNode> =
+        Formatters::new(describe_message, strings::note, describe_request, describe_reply);
+    const STATE: StateFn<PlaygroundNode> = state;
+
+    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, Value> {
+        if key == "state" { state(node) } else { cheap_state(node) }
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        if node.id.is_client() { strings::CLIENT.get(lang).to_owned() } else { String::new() }
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine().and_then(PlaygroundNode::server) {
+            Some(server) if server.failure().is_some() => NodeAppearance {
+                remark: strings::STOPPED.get(lang).to_owned(),
+                severity: Severity::Danger,
+                ..NodeAppearance::default()
+            },
+            Some(server) => NodeAppearance { role: server.label.to_string(), ..NodeAppearance::default() },
+            None => NodeAppearance::default(),
+        }
+    }
+
+    /// Draws the whole diagram.
+    fn draw(&self, world: World<'_>, history: &Observations, diagram: &mut Diagram<'_>) {
+        let mut area = diagram.area();
+        draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0));
+        let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
+        if !clients.is_empty() {
+            let strip = area.take_bottom(if diagram.is_short() { 36.0 } else { 72.0 });
+            diagram.clients(strip, &clients);
+            area.take_bottom(if diagram.is_wide() && !diagram.is_short() { 20.0 } else { 0.0 });
+        }
+        let count = world.servers().len();
+        if diagram.is_wide() || count <= if diagram.is_short() { 3 } else { 5 } {
+            let labels =
+                if diagram.is_wide() { CircleLabels::Beside(170.0) } else { CircleLabels::Stacked(32.0) };
+            for (slot, server) in layout::circle(area, count, 76.0, labels).into_iter().zip(world.servers()) {
+                draw_server(server, history, diagram, (slot.disc, slot.label, slot.anchor));
+            }
+        } else {
+            // A circle would leave no space for the labels.
+            for (mut cell, server) in layout::grid(area, count, 1.3, 4.0).into_iter().zip(world.servers()) {
+                cell = cell.centered(cell.width, 56.0 + 2.0 * LINE_HEIGHT);
+                let label = cell.take_bottom(2.0 * LINE_HEIGHT);
+                draw_server(
+                    server,
+                    history,
+                    diagram,
+                    (cell.centered(cell.height, cell.height), label, Anchor::Middle),
+                );
+            }
+        }
+    }
+
+    /// Labels a message with its type, and with its first short field as the payload.
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
+        let body: Value = serde_json::from_str(&message.json).unwrap_or_default();
+        let is_data =
+            |(key, _): &(&String, &Value)| !["type", "msg_id", "in_reply_to"].contains(&key.as_str());
+        let field = body
+            .as_object()
+            .and_then(|fields| fields.iter().find(is_data))
+            .map(|(key, value)| format!("{key}={value}"));
+        let style = MessageStyle::labeled(abbreviate(message.name(), 20));
+        match field.filter(|text| text.chars().count() <= MAX_PAYLOAD_CHARS) {
+            Some(text) => style.with_payload(Chip::new(text, Tint::Neutral)),
+            None => style,
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let request = match self.challenge {
+            Challenge::Echo => "echo.n1",
+            Challenge::UniqueIds => "generate.n1",
+            Challenge::Broadcast => "broadcast.n1",
+            Challenge::Counter => "add.n1.1",
+            Challenge::LeaderElection => "leader.n1",
+            Challenge::KeyValue => "write.n1.0.1",
+        };
+        let first = NodeId::server(1);
+        let others: Vec<NodeId> = world.servers().map(|server| server.id).skip(1).collect();
+        // Clients can still reach the isolated server.
+        let can_isolate = !others.is_empty() && world.partitions().is_empty();
+        let isolate = faultscope_sim::Action::Partition { from: vec![first], to: others, one_way: false };
+        let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
+        vec![
+            Control::command(strings::CONTROL_REQUEST, &world, client, request),
+            Control::button(strings::CONTROL_ISOLATE, can_isolate.then_some(isolate)),
+            Control::crash(strings::CONTROL_CRASH, &world, Some(first)),
+            Control::heal(&world),
+        ]
+    }
+}
+
+fn draw_cost(history: &Observations, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let (lang, cost) = (diagram.lang(), &history.cost);
+    let counts = [("ok", &*cost.successes.to_string()), ("all", &cost.operations.to_string())];
+    let color = if cost.successes < cost.operations { Tint::Warn.text() } else { ColorToken::Ink };
+    let mut widgets = diagram.widgets(None);
+    widgets.text(
+        rect.take_top(LINE_HEIGHT + 2.0),
+        &strings::SUCCEEDED.fill(lang, &counts),
+        font::TITLE,
+        color,
+    );
+    if let Some([messages, latency]) = cost.describe(lang) {
+        let mean = latency.split([',', '，']).next().unwrap_or_default();
+        let choices = [&*format!("{messages} · {latency}"), &format!("{messages} · {mean}"), &messages];
+        widgets.first_fitting(rect.take_top(LINE_HEIGHT), &choices, font::BODY, ColorToken::InkSoft);
+    }
+}
+
+fn draw_server(
+    node: Node<'_>,
+    history: &Observations,
+    diagram: &mut Diagram<'_>,
+    (disc, label, anchor): (Rect, Rect, Anchor),
+) {
+    let (lang, server) = (diagram.lang(), node.machine().and_then(PlaygroundNode::server));
+    let mut style = diagram.node_style(node.id, NodeShape::Disc);
+    style.tint = match server {
+        Some(server) if server.failure().is_some() || server.color == RED => Tint::Danger,
+        Some(server) if server.color > 0 => Tint::Owner(server.color),
+        _ => Tint::Neutral,
+    };
+    diagram.node(node.id, disc, &style);
+    let (title, title_tint) = match server {
+        _ if node.status == Status::Down => (strings::CRASHED.get(lang), Tint::Danger),
+        Some(server) if server.failure().is_some() => (strings::STOPPED.get(lang), Tint::Danger),
+        _ => (
+            diagram.custom_name(node.id).or(server.map(|server| &*server.label)).unwrap_or_default(),
+            Tint::Neutral,
+        ),
+    };
+    let observation =
+        history.latest.get(&node.id).filter(|_| !diagram.options.masked_nodes.contains(&node.id));
+    let line_count = usize::from(!title.is_empty()) + usize::from(observation.is_some());
+    let mut lines = label.centered(label.width, line_count as f64 * LINE_HEIGHT);
+    let mut widgets = diagram.widgets(node.id);
+    if !title.is_empty() {
+        widgets.text(lines.take_top(LINE_HEIGHT), title, font::TITLE.anchored(anchor), title_tint.text());
+    }
+    if let Some(observation) = observation {
+        let ([long, short], tint) = describe(observation, lang);
+        let font = font::BODY.anchored(anchor);
+        if widgets.first_fitting(lines, &[&long], font, tint.text()) == 0.0 {
+            widgets.text(lines, &short, font, tint.text());
+        }
+    }
+}
+
+/// Returns a long and a short description of a server's latest answer, and their colour.
+fn describe(Observation { reply, missing, sum }: &Observation, lang: Lang) -> ([String; 2], Tint) {
+    let kind = reply.request.operation.kind();
+    let (result, tint) = match (&reply.answer, reply.request.operation) {
+        (Answer::Messages(_), _) if !missing.is_empty() => {
+            let list: Vec<String> = missing.iter().take(3).map(u64::to_string).collect();
+            let list = list.join(", ") + if missing.len() > 3 { ", …" } else { "" };
+            (strings::LACKS.fill(lang, &[("messages", &list)]), Tint::Warn)
+        }
+        (Answer::Messages(messages), _) => {
+            (strings::HAS_ALL.fill(lang, &[("count", &messages.len().to_string())]), Tint::Ok)
+        }
+        (Answer::Value(value), Operation::ReadCounter) if value < sum => (
+            strings::BEHIND.fill(lang, &[("value", &value.to_string()), ("sum", &sum.to_string())]),
+            Tint::Warn,
+        ),
+        (Answer::Value(value), Operation::ReadKey { key }) => (format!("k{key} = {value}"), Tint::Neutral),
+        (Answer::Missing, Operation::ReadKey { key }) => (format!("k{key} = ∅"), Tint::Neutral),
+        (Answer::Done, Operation::Write { key, value } | Operation::CompareAndSet { key, to: value, .. }) => {
+            (format!("k{key} ← {value}"), Tint::Neutral)
+        }
+        (answer, _) => {
+            (describe_answer(answer, lang), if reply.is_ok() { Tint::Neutral } else { Tint::Warn })
+        }
+    };
+    ([format!("{kind}: {result}"), result], tint)
+}
+
+/// Describes an answer in a few words.
+fn describe_answer(answer: &Answer, lang: Lang) -> String {
+    match answer {
+        Answer::Done => "ok".to_owned(),
+        Answer::Id(id) => abbreviate(id, 24),
+        Answer::Messages(messages) => abbreviate(&format!("{messages:?}"), 60),
+        Answer::Value(value) => value.to_string(),
+        Answer::Missing => "∅".to_owned(),
+        Answer::Mismatch => strings::MISMATCH.get(lang).to_owned(),
+        Answer::Leader { term, leader } => format!("{} (T{term})", leader_name(*leader)),
+        Answer::Error(code) => strings::ERROR_CODE.fill(lang, &[("code", &code.to_string())]),
+        Answer::Malformed => strings::MALFORMED.get(lang).to_owned(),
+        Answer::Timeout => strings::TIMED_OUT.get(lang).to_owned(),
+    }
+}
+
+fn describe_message(message: &Message, verbose: bool) -> String {
+    if !verbose {
+        return message.name().to_owned();
+    }
+    let mut body = parse_for_display(&message.json);
+    if let Some(fields) = body.as_object_mut() {
+        fields.retain(|key, _| !["type", "msg_id", "in_reply_to"].contains(&key.as_str()));
+    }
+    match body.to_string() {
+        fields if fields == "{}" => message.name().to_owned(),
+        fields => format!("{} {}", message.name(), abbreviate(&fields, 48)),
+    }
+}
+
+fn describe_request(request: &Request, lang: Lang) -> String {
+    format!("{} ({})", strings::operation(&request.operation, lang), request.server)
+}
+
+fn describe_reply(reply: &Reply, lang: Lang) -> String {
+    describe_answer(&reply.answer, lang)
+}

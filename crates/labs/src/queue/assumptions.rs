@@ -1,0 +1,154 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
+use faultscope_protocol::queue::MAX_POLL_RECORDS;
+use faultscope_sim::FaultKind;
+
+use super::model::QueueModel;
+use super::strings::{self, command_name, setting};
+
+/// Any number of brokers may crash, because acknowledged records are on disk.
+pub(super) const ANY_CRASHES: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::ONE_CONTROLLER],
+};
+
+/// Only one broker at a time may lose its unflushed log tail.
+pub(super) const ONE_CRASH_AT_A_TIME: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 25,
+    other: &[strings::ONE_TAIL_AT_A_TIME, strings::ONE_CONTROLLER],
+};
+
+const ACKS_ALL: SettingConstraint = SettingConstraint {
+    description: strings::ALL_HAVE_IT,
+    holds: |settings| settings.choice(setting::ACKS) == setting::Acks::All,
+};
+const MIN_ISR_TWO: SettingConstraint = SettingConstraint {
+    description: strings::TWO_HAVE_IT,
+    holds: |settings| settings.number(setting::MIN_ISR) >= 2,
+};
+const FLUSH_EACH: SettingConstraint = SettingConstraint {
+    description: strings::EACH_IS_FLUSHED,
+    holds: |settings| settings.choice(setting::FLUSH) == setting::Flush::Each,
+};
+const CLEAN_ELECTION: SettingConstraint = SettingConstraint {
+    description: strings::CLEAN,
+    holds: |settings| settings.choice(setting::UNCLEAN) == setting::Unclean::False,
+};
+/// Transactions imply idempotence, whatever the `idempotence` setting.
+const IDEMPOTENT: SettingConstraint = SettingConstraint {
+    description: strings::NUMBERED,
+    holds: |settings| {
+        settings.choice(setting::IDEMPOTENCE) == setting::Idempotence::True
+            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::On
+    },
+};
+const FROM_EARLIEST: SettingConstraint = SettingConstraint {
+    description: strings::FROM_THE_FIRST,
+    holds: |settings| settings.choice(setting::OFFSET_RESET) == setting::OffsetReset::Earliest,
+};
+const COMMIT_AFTER_PROCESSING: SettingConstraint = SettingConstraint {
+    description: strings::PROCESSED_FIRST,
+    holds: |settings| settings.choice(setting::OFFSET_COMMIT) != setting::OffsetCommit::Before,
+};
+const READS_COMMITTED: SettingConstraint = SettingConstraint {
+    description: strings::READS_COMMITTED,
+    holds: |settings| {
+        settings.choice(setting::ISOLATION) == setting::Isolation::ReadCommitted
+            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::Off
+    },
+};
+
+const TIMELY_POLLS: SettingConstraint = SettingConstraint {
+    description: strings::TIMELY_POLLS,
+    holds: |settings| {
+        let batch_us = MAX_POLL_RECORDS as u64 * settings.number(setting::WORK_US);
+        settings.number(setting::POLL_INTERVAL_US)
+            > settings.number(setting::FETCH_US)
+                + batch_us
+                + settings.round_trip_us()
+                + settings.range(setting::THINK_US).1
+    },
+};
+const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
+    description: strings::FREQUENT_HEARTBEATS,
+    holds: |settings| {
+        settings.number(setting::SESSION_US)
+            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+    },
+};
+
+/// The constraints under which replication alone protects unflushed records.
+pub(super) const REPLICATED_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    MIN_ISR_TWO,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
+];
+/// The constraints without eligible leader replicas: every record is flushed, so a single in-sync replica is
+/// safe.
+pub(super) const FLUSHED_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    FLUSH_EACH,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
+];
+pub(super) const TRANSACTIONAL_CONSTRAINTS: &[SettingConstraint] = &[
+    ACKS_ALL,
+    MIN_ISR_TWO,
+    CLEAN_ELECTION,
+    IDEMPOTENT,
+    FROM_EARLIEST,
+    COMMIT_AFTER_PROCESSING,
+    READS_COMMITTED,
+    TIMELY_POLLS,
+    FREQUENT_HEARTBEATS,
+];
+
+impl LabAssumptions for QueueModel {
+    /// Allows time for sessions to expire, leaders to be elected and clients to retry.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let timeouts = [
+            setting::SESSION_US,
+            setting::LAG_US,
+            setting::DELIVERY_US,
+            setting::TRANSACTION_US,
+            setting::POLL_INTERVAL_US,
+        ];
+        let longest_us = timeouts.into_iter().map(|key| settings.number(key)).max().unwrap_or(0);
+        longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    }
+
+    /// Allows a restarted broker to register, fetch the records it lost and rejoin the ISR, and the others to flush
+    /// them. KIP-966 tolerates only `min.insync.replicas` − 1 unclean shutdowns before that.
+    fn recovery_time_us(&self, correctness: Correctness, settings: &Settings) -> u64 {
+        match correctness {
+            Correctness::Correct => 4 * settings.round_trip_us() + settings.number(setting::FLUSH_US),
+            Correctness::Naive { .. } => 0,
+        }
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        self.setting_constraints
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[CommandConstraint {
+            command: command_name::SEEK,
+            description: strings::SEEKS_TO_START,
+            holds: |_, uses| uses.iter().all(|offset| offset.parse() == Ok(0_u64)),
+        }]
+    }
+}

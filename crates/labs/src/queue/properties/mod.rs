@@ -1,0 +1,423 @@
+//! Properties of the replicated log, checked against global state after every step.
+
+pub(super) mod impact;
+pub(super) mod record_tracker;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_protocol::queue::{
+    Message, Note, Queue, RecordId, Reply, Stable, TopicPartition, TransactionState,
+};
+use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+
+use self::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};
+use super::strings::{self, setting};
+use super::{Node, Step, World, query};
+
+/// Returns the properties that apply under these settings.
+pub(super) fn all(settings: &Settings) -> Vec<Property> {
+    let has_transactions = settings.choice(setting::TRANSACTIONS) == setting::Transactions::On;
+    let mut all = vec![
+        Property::new(
+            "committed-kept",
+            PropertyKind::Always,
+            TypedMonitor::boxed(RequiredRecords::default(), committed_kept),
+        ),
+        Property::new(
+            "in-order",
+            PropertyKind::Always,
+            TypedMonitor::boxed(OrderMonitor::default(), in_order),
+        ),
+        Property::new(
+            "no-duplicate",
+            PropertyKind::Always,
+            TypedMonitor::boxed(OrderMonitor::default(), no_duplicate),
+        ),
+    ];
+    if !has_transactions {
+        // Within a transaction an acknowledged record may still be aborted.
+        all.push(Property::new(
+            "no-gap",
+            PropertyKind::Always,
+            TypedMonitor::boxed(GapMonitor::default(), no_gap),
+        ));
+    }
+    if settings.number(setting::CONSUMERS) > 0 {
+        all.extend([
+            Property::new("one-owner", PropertyKind::Always, TypedMonitor::boxed((), one_owner)),
+            Property::new(
+                "none-skipped",
+                PropertyKind::Always,
+                TypedMonitor::boxed(SkipMonitor::default(), none_skipped),
+            ),
+            Property::eventually_on_request(
+                "group-advances",
+                TypedMonitor::boxed(ProgressMonitor::default(), group_advances),
+            ),
+            Property::new(
+                "processed-twice",
+                PropertyKind::Sometimes,
+                TypedMonitor::boxed(PersistentSet::default(), processed_twice),
+            ),
+        ]);
+    }
+    if has_transactions {
+        all.extend([
+            Property::new(
+                "atomic",
+                PropertyKind::Always,
+                TypedMonitor::boxed(AtomicityMonitor::default(), atomic),
+            ),
+            Property::new(
+                "no-hanging-transaction",
+                PropertyKind::Always,
+                TypedMonitor::boxed((), no_hanging_transaction),
+            ),
+        ]);
+        if settings.number(setting::CONSUMERS) > 0 {
+            all.push(Property::new(
+                "aborted-unread",
+                PropertyKind::Always,
+                TypedMonitor::boxed(Vec::new(), aborted_unread),
+            ));
+        }
+    }
+    all.push(Property::new("one-in-sync", PropertyKind::Sometimes, TypedMonitor::boxed((), one_in_sync)));
+    all
+}
+
+fn committed_kept(required: &mut RequiredRecords, world: World<'_>, step: Step<'_>) -> Observation {
+    match required.observe(world, step) {
+        (_, Some((partition, offset, leader))) => Observation::Violated(vec![
+            ("partition", partition.to_string()),
+            ("offset", offset.to_string()),
+            ("leader", leader.to_string()),
+        ]),
+        (true, None) => Observation::Held,
+        (false, None) => Observation::NotApplicable,
+    }
+}
+
+/// The records seen so far, and the last one per producer and partition.
+///
+/// A restarted non-transactional producer gets a new ID and counts as a different producer, since its old
+/// records may still be in flight and arrive after its new ones.
+#[derive(Clone, Default, Hash)]
+struct OrderMonitor {
+    stable: LastStableOffsetCursor,
+    last: VecMap<(TopicPartition, NodeId, u32), (RecordId, u32)>,
+    seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
+}
+
+fn in_order(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    Observation::most_severe(new.into_iter().map(|(partition, _, record)| {
+        let (key, current) = ((partition, record.client, record.producer), (record.stamp, record.value));
+        let is_new = monitor.seen.insert((partition, record.client, record.stamp));
+        match monitor.last.get(&key).copied().filter(|last| is_new && last.0 > record.stamp) {
+            Some((_, value)) => Observation::Violated(vec![
+                ("first", strings::value_label(record.client, record.value)),
+                ("second", strings::value_label(record.client, value)),
+                ("partition", partition.to_string()),
+            ]),
+            None => {
+                monitor.last.insert(key, current);
+                Observation::Held
+            }
+        }
+    }))
+}
+
+fn no_duplicate(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    Observation::most_severe(new.into_iter().map(|(partition, offset, record)| {
+        if monitor.seen.insert((partition, record.client, record.stamp)) {
+            return Observation::Held;
+        }
+        Observation::Violated(vec![
+            ("record", strings::value_label(record.client, record.value)),
+            ("partition", partition.to_string()),
+            ("offset", offset.to_string()),
+        ])
+    }))
+}
+
+/// The records that producers consider stored but that are not yet stable in the log, and those that are.
+#[derive(Clone, Default, Hash)]
+struct GapMonitor {
+    stable: LastStableOffsetCursor,
+    expected: VecMap<(TopicPartition, NodeId, RecordId), u32>,
+    seen: PersistentSet<(TopicPartition, NodeId, RecordId)>,
+}
+
+fn no_gap(monitor: &mut GapMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let new = monitor.stable.observe(world, step);
+    let observation = Observation::most_severe(new.into_iter().map(|(partition, _, record)| {
+        let key = (partition, record.client, record.stamp);
+        monitor.expected.remove(&key);
+        monitor.seen.insert(key);
+        match monitor.expected.range((partition, record.client, RecordId::default())..key).next() {
+            Some((_, missing)) => Observation::Violated(vec![
+                ("record", strings::value_label(record.client, record.value)),
+                ("missing", strings::value_label(record.client, *missing)),
+                ("partition", partition.to_string()),
+            ]),
+            None => Observation::Held,
+        }
+    }));
+    for (key, value) in acked_records(world, step).into_iter().chain(fire_and_forget_records(step)) {
+        if !monitor.seen.contains(&key) {
+            monitor.expected.insert(key, value);
+        }
+    }
+    observation
+}
+
+/// Returns the records acknowledged in this step, with their values.
+fn acked_records(world: World<'_>, step: Step<'_>) -> Vec<((TopicPartition, NodeId, RecordId), u32)> {
+    let value = |partition: TopicPartition, offset: u64| {
+        let broker = step.node.and_then(|id| query::broker(world, id));
+        let replica = broker.and_then(|broker| broker.replicas.get(usize::from(partition)));
+        replica.and_then(|replica| replica.log.get(offset)).map_or(0, |record| record.value)
+    };
+    let acked = acknowledged(step);
+    acked
+        .map(|(partition, offset, client, stamp)| ((partition, client, stamp), value(partition, offset)))
+        .collect()
+}
+
+/// Returns the records sent with `acks=0`, which count as stored immediately.
+fn fire_and_forget_records(
+    step: Step<'_>,
+) -> impl Iterator<Item = ((TopicPartition, NodeId, RecordId), u32)> {
+    let is_acks_zero = step.notes().any(|note| matches!(note, Note::SentOff { .. }));
+    step.sent().filter(move |_| is_acks_zero).filter_map(|sent| match sent.body {
+        Message::Produce { partition, record, .. } => {
+            Some(((*partition, record.client, record.stamp), record.value))
+        }
+        _ => None,
+    })
+}
+
+/// Checks that the coordinator gives no partition two owners and accepts commits only from the owner.
+///
+/// The check runs when the coordinator handles a request. Its notes wait for the disk, so they may appear
+/// after the partition has been reassigned.
+fn one_owner((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(Queue::Controller(controller)) = step.node.and_then(|id| world.node(id)).and_then(Node::machine)
+    else {
+        return Observation::NotApplicable;
+    };
+    let message = step.message_body();
+    let (Some(from), Some(message)) = (step.from, message) else { return Observation::NotApplicable };
+    let members = &controller.group.members;
+    // Assignments and accepted commits are persisted; rejected commits are not.
+    let is_accepted = step.writes > 0;
+    let claims = |partition: &TopicPartition| match message {
+        Message::ConsumerGroupHeartbeat { .. } => {
+            members.get(&from).is_some_and(|member| member.held.contains(partition))
+        }
+        Message::OffsetCommit { partition: committed, .. } => is_accepted && committed == partition,
+        _ => false,
+    };
+    let mut others = members.iter().filter(|(other, _)| **other != from);
+    match (others.find(|(_, other)| other.held.iter().any(claims)), message) {
+        (Some((owner, _)), _) => {
+            Observation::Violated(vec![("first", owner.to_string()), ("second", from.to_string())])
+        }
+        (None, Message::ConsumerGroupHeartbeat { .. } | Message::OffsetCommit { .. }) if is_accepted => {
+            Observation::Held
+        }
+        _ => Observation::NotApplicable,
+    }
+}
+
+/// The next offset that the group should process in each partition.
+#[derive(Clone, Default, Hash)]
+struct SkipMonitor {
+    next: VecMap<TopicPartition, u64>,
+}
+
+/// Checks that the group skips no record of a partition.
+fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    // A crash can keep a record's result and offset on disk but lose the note that announces them.
+    let crashed = step.node.filter(|_| step.kind == StepKind::Crash).and_then(|id| world.node(id));
+    if let Some(Stable::Consumer(app_state)) = crashed.and_then(Node::durable) {
+        for (&partition, &offset) in &app_state.offsets {
+            let next = monitor.next.entry(partition).or_default();
+            *next = offset.max(*next);
+        }
+    }
+    Observation::most_severe(step.notes().map(|note| {
+        let &Note::Processed { partition, offset, .. } = note else { return Observation::NotApplicable };
+        let next = monitor.next.get(&partition).copied().unwrap_or(0);
+        monitor.next.insert(partition, next.max(offset + 1));
+        let Some(replica) = query::leader_replica(world, partition) else {
+            return Observation::NotApplicable;
+        };
+        let between = replica.log.iter_from(next).take_while(|(at, _)| *at < offset);
+        let mut skipped = between.filter(|(at, record)| record.is_data() && !replica.is_aborted(*at, record));
+        match skipped.next() {
+            Some((_, record)) => Observation::Violated(vec![
+                ("record", strings::value_label(record.client, record.value)),
+                ("partition", partition.to_string()),
+            ]),
+            None => Observation::Held,
+        }
+    }))
+}
+
+/// The number of rejected commits, without a new record in between, that indicates a livelock. A fault or a
+/// rebalance costs each consumer at most one.
+const LIVELOCK_REJECTIONS: u32 = 5;
+
+/// The group's progress in each partition, and the number of commits rejected since it last advanced.
+#[derive(Clone, Default, Hash)]
+struct ProgressMonitor {
+    next: VecMap<TopicPartition, u64>,
+    rejections: u32,
+    /// The time of the last intervention as of the latest rejection, in microseconds.
+    intervention_us: u64,
+}
+
+/// Checks that the group does not process the same records indefinitely because its commits are rejected.
+fn group_advances(monitor: &mut ProgressMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let was_stuck = monitor.rejections >= LIVELOCK_REJECTIONS;
+    match step.delivered() {
+        Some(Message::OffsetCommitResponse { is_ok: true, .. }) => monitor.rejections = 0,
+        Some(Message::OffsetCommitResponse { .. }) if !was_stuck => {
+            let intervention_us = world.last_intervention_us();
+            let is_undisturbed =
+                std::mem::replace(&mut monitor.intervention_us, intervention_us) == intervention_us;
+            monitor.rejections = if is_undisturbed { monitor.rejections + 1 } else { 1 };
+        }
+        _ => {}
+    }
+    for note in step.notes() {
+        if let Note::Processed { partition, offset, .. } = *note {
+            let next = monitor.next.entry(partition).or_default();
+            if offset >= *next {
+                (*next, monitor.rejections) = (offset + 1, 0);
+            }
+        }
+    }
+    if monitor.rejections >= LIVELOCK_REJECTIONS {
+        Observation::Pending
+    } else if was_stuck || matches!(step.reply(), Some(Reply::Processed { .. })) {
+        Observation::Held
+    } else {
+        Observation::NotApplicable
+    }
+}
+
+fn processed_twice(
+    done: &mut PersistentSet<(TopicPartition, u64)>,
+    _: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    Observation::most_severe(step.notes().map(|note| match *note {
+        Note::Processed { partition, offset, client, value } if !done.insert((partition, offset)) => {
+            Observation::Witnessed(vec![("record", strings::value_label(client, value))])
+        }
+        _ => Observation::NotApplicable,
+    }))
+}
+
+/// The partition in which each transaction was first decided and whether it committed there, keyed by
+/// producer, epoch and command.
+#[derive(Clone, Default, Hash)]
+struct AtomicityMonitor {
+    stable: LastStableOffsetCursor,
+    outcomes: PersistentMap<(NodeId, u32, u64), (TopicPartition, bool)>,
+}
+
+/// Checks that a transaction commits in all of its partitions or in none.
+fn atomic(monitor: &mut AtomicityMonitor, world: World<'_>, step: Step<'_>) -> Observation {
+    let new = monitor.stable.observe_with_aborted(world, step);
+    Observation::most_severe(new.into_iter().map(|(partition, _, record, is_committed)| {
+        let transaction = (record.client, record.producer_epoch, record.stamp.op);
+        let Some(&(other, was_committed)) = monitor.outcomes.get(&transaction) else {
+            monitor.outcomes.insert(transaction, (partition, is_committed));
+            return Observation::NotApplicable;
+        };
+        let (read, aborted) = if is_committed { (partition, other) } else { (other, partition) };
+        match is_committed == was_committed {
+            true if partition == other => Observation::NotApplicable,
+            true => Observation::Held,
+            false => Observation::Violated(vec![
+                ("client", record.client.to_string()),
+                ("read", read.to_string()),
+                ("aborted", aborted.to_string()),
+            ]),
+        }
+    }))
+}
+
+/// Checks that no log has an open transaction that the coordinator considers finished, since it would never
+/// end.
+fn no_hanging_transaction((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
+    let Some(broker) = step.node.and_then(|id| query::broker(world, id)) else {
+        return Observation::NotApplicable;
+    };
+    let Some(controller) = query::controller(world) else { return Observation::NotApplicable };
+    let Some(params) = world.params() else {
+        return Observation::NotApplicable;
+    };
+    let current = params.all_partitions().zip(&broker.replicas).zip(&controller.partitions);
+    let led = current.filter(|((_, replica), it)| it.leader == step.node && it.epoch == replica.epoch);
+    Observation::most_severe(led.flat_map(|((partition, replica), _)| {
+        controller.transactions.iter().map(move |(client, transaction)| {
+            let open = replica.producers.get(&transaction.producer).and_then(|producer| producer.open);
+            match open.map(|offset| (offset, transaction.state)) {
+                None => Observation::NotApplicable,
+                Some((offset, TransactionState::Empty)) => Observation::Violated(vec![
+                    ("client", client.to_string()),
+                    ("partition", partition.to_string()),
+                    ("offset", offset.to_string()),
+                ]),
+                Some(_) => Observation::Held,
+            }
+        })
+    }))
+}
+
+/// Checks that no consumer processes a record whose transaction aborts, before or afterwards.
+fn aborted_unread(
+    undecided: &mut Vec<(TopicPartition, u64)>,
+    world: World<'_>,
+    step: Step<'_>,
+) -> Observation {
+    let processed = step.notes().filter_map(|note| match *note {
+        Note::Processed { partition, offset, .. } => Some((partition, offset)),
+        _ => None,
+    });
+    undecided.extend(processed);
+    let mut observation = Observation::NotApplicable;
+    undecided.retain(|&(partition, offset)| {
+        let Some(replica) = query::leader_replica(world, partition) else { return true };
+        let Some(record) = replica.log.get(offset) else { return false };
+        if replica.is_aborted(offset, record) {
+            let record = strings::value_label(record.client, record.value);
+            observation =
+                Observation::Violated(vec![("record", record), ("partition", partition.to_string())]);
+            return false;
+        }
+        let is_decided = replica.last_stable_offset() > offset;
+        if is_decided && !matches!(observation, Observation::Violated(_)) {
+            observation = Observation::Held;
+        }
+        !is_decided
+    });
+    observation
+}
+
+/// Detects when a partition's ISR shrinks to the leader alone.
+fn one_in_sync((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
+    Observation::most_severe(step.notes().map(|note| match note {
+        Note::IsrChanged { partition, isr, has_shrunk: true } if isr.len() == 1 => {
+            Observation::Witnessed(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
+        }
+        _ => Observation::NotApplicable,
+    }))
+}

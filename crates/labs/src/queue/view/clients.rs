@@ -1,0 +1,143 @@
+//! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, WidgetPainter, font};
+use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
+use faultscope_scene::{ColorToken, Rect, Style};
+
+use super::history::{ProcessedRecord, QueueHistory};
+use super::{partition_tint, record_chip};
+use crate::queue::{Node, World, query, strings};
+
+/// The height of a row of chips with its caption, in pixels.
+const CAPTIONED_ROW_HEIGHT: f64 = 38.0;
+
+/// Draws the newest chips that fit in one row, below a caption if there is room for one.
+fn draw_newest(widgets: &mut WidgetPainter<'_>, mut rect: Rect, caption: (&str, ColorToken), chips: &[Chip]) {
+    if rect.height >= CAPTIONED_ROW_HEIGHT - 4.0 {
+        widgets.text(rect.take_top(15.0), caption.0, font::CAPTION, caption.1);
+    }
+    let mut row = rect.take_top(20.0);
+    let mut width = 0.0;
+    let fitting = chips.iter().rev().take_while(|chip| {
+        width += chip.width() + 3.0;
+        width <= row.width + 3.0
+    });
+    for chip in chips.iter().skip(chips.len() - fitting.count()) {
+        widgets.chip(row.take_left(chip.width()), chip);
+        row.take_left(3.0);
+    }
+}
+
+/// Joins a client to the leader of a partition, in the partition's colour.
+fn link_to_leader(world: World<'_>, diagram: &mut Diagram<'_>, client: NodeId, partition: TopicPartition) {
+    if let Some(leader) = query::leader_replica(world, partition).and_then(|replica| replica.leader) {
+        diagram.styled_link(client, leader, Style::stroke(partition_tint(partition).stroke(), 1.5));
+    }
+}
+
+pub(super) fn draw_producer(
+    world: World<'_>,
+    params: &Params,
+    history: &QueueHistory,
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    rect: Rect,
+) {
+    let lang = diagram.lang();
+    let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
+    params.all_partitions().for_each(|partition| link_to_leader(world, diagram, id, partition));
+    let unacked = match world.node(id).and_then(Node::machine) {
+        Some(Queue::Producer(producer)) => &producer.unacked[..],
+        _ => &[],
+    };
+    let waiting: Vec<Chip> = unacked
+        .iter()
+        .map(|it| {
+            Chip::new(strings::value_label(id, it.value), partition_tint(it.partition)).pending_if(true)
+        })
+        .collect();
+    // Lost records come last, so that later ones never push them out of view.
+    let entries = history.acknowledged.iter().map(|entry| (entry, ChipState::Stored));
+    let mut acknowledged: Vec<Chip> = entries
+        .chain(history.lost.iter().map(|entry| (entry, ChipState::Lost)))
+        .filter(|(entry, _)| {
+            entry.record.client == id && unacked.iter().all(|it| it.stamp != entry.record.stamp)
+        })
+        .map(|(entry, state)| record_chip(entry.partition, &entry.record).with_state(state))
+        .collect();
+    let (acks, caption) = match params.acks {
+        Acks::All => ("acks=all", strings::ACKNOWLEDGED),
+        Acks::One => ("acks=1", strings::ACKNOWLEDGED),
+        Acks::Zero => ("acks=0", strings::ASSUMED_STORED),
+    };
+    let mut widgets = diagram.widgets(id);
+    if inside.height >= 2.0 * CAPTIONED_ROW_HEIGHT + 16.0 {
+        widgets.text(inside.take_top(18.0), acks, font::BODY, ColorToken::Ink);
+    }
+    if inside.height >= 2.0 * CAPTIONED_ROW_HEIGHT {
+        let awaiting = (strings::AWAITING_ACK.get(lang), ColorToken::InkSoft);
+        draw_newest(&mut widgets, inside.take_top(CAPTIONED_ROW_HEIGHT + 2.0), awaiting, &waiting);
+        return draw_newest(&mut widgets, inside, (caption.get(lang), ColorToken::InkSoft), &acknowledged);
+    }
+    acknowledged.extend(waiting);
+    draw_newest(&mut widgets, inside, (acks, ColorToken::InkSoft), &acknowledged);
+}
+
+pub(super) fn draw_consumer(
+    world: World<'_>,
+    params: &Params,
+    history: &QueueHistory,
+    diagram: &mut Diagram<'_>,
+    id: NodeId,
+    rect: Rect,
+) {
+    let lang = diagram.lang();
+    let mut inside = diagram.data_box(id, rect, diagram.node_style(id, NodeShape::Box));
+    let Some(node) = world.node(id) else { return };
+    let mut owned = Vec::new();
+    if let Some(Queue::Consumer(consumer)) = node.machine() {
+        owned.extend(consumer.owned.keys().copied());
+    }
+    owned.iter().for_each(|&partition| link_to_leader(world, diagram, id, partition));
+    let mut widgets = diagram.widgets(id);
+    let total = query::app_state(node).map_or(0, |app_state| app_state.sum);
+    let total = strings::TOTAL.fill(lang, &[("sum", &total.to_string())]);
+    let total_width = font::TITLE.width_of(&total) + 4.0;
+    // The newest record takes precedence over the total.
+    let total_rect = match inside.height < 40.0 {
+        true => inside.take_right(if inside.width >= total_width + 34.0 { total_width } else { 0.0 }),
+        false => inside.take_bottom(20.0),
+    };
+    widgets.text(total_rect, &total, font::TITLE, ColorToken::Ink);
+    if inside.height >= CAPTIONED_ROW_HEIGHT + 30.0 {
+        // With one partition, the group's offset is this consumer's whether or not it is running.
+        let partitions = params.all_partitions().filter(|it| params.partitions == 1 || owned.contains(it));
+        let committed = |partition| query::controller(world)?.group.offsets.get(&partition).copied();
+        let chips: Vec<Chip> = partitions
+            .map(|partition| match committed(partition) {
+                Some(offset) => Chip::new(offset.to_string(), partition_tint(partition)),
+                None => Chip::new("–", partition_tint(partition)).with_state(ChipState::Absent),
+            })
+            .collect();
+        let caption = (strings::COMMITTED_OFFSET.get(lang), ColorToken::InkSoft);
+        draw_newest(&mut widgets, inside.take_top(CAPTIONED_ROW_HEIGHT + 2.0), caption, &chips);
+    }
+    let processed = history.processed.get(&id).map_or(&[][..], Vec::as_slice);
+    let chip = |record: &ProcessedRecord| {
+        let label = strings::value_label(record.producer, record.value);
+        match record.is_repeat {
+            true => Chip::new(label, Tint::Warn).with_state(ChipState::Emphasized),
+            false => Chip::new(label, partition_tint(record.partition)),
+        }
+    };
+    let repeat = processed.iter().rfind(|record| record.is_repeat).map(|record| {
+        strings::PROCESSED_TWICE
+            .fill(lang, &[("record", &strings::value_label(record.producer, record.value))])
+    });
+    let caption = match &repeat {
+        Some(text) => (text.as_str(), ColorToken::Warn),
+        None => (strings::PROCESSED.get(lang), ColorToken::InkSoft),
+    };
+    draw_newest(&mut widgets, inside, caption, &processed.iter().map(chip).collect::<Vec<_>>());
+}

@@ -1,0 +1,120 @@
+//! The history that the log diagram needs: recently acknowledged, lost and processed records.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_protocol::queue::{Command, Message, Note, Queue, Record, TopicPartition};
+use faultscope_sim::History;
+
+use crate::queue::properties::record_tracker;
+use crate::queue::{Step, World, query};
+
+/// The number of acknowledged records that are checked against a new leader's log.
+const MAX_ACKNOWLEDGED: usize = 48;
+/// The number of lost records, and of processed records per consumer, that are kept.
+const MAX_SHOWN: usize = 6;
+
+/// A record that its producer considers stored.
+#[derive(Clone, Copy)]
+pub(super) struct AcknowledgedRecord {
+    pub(super) partition: TopicPartition,
+    /// The offset in the acknowledgement, or `None` with `acks=0`.
+    pub(super) offset: Option<u64>,
+    pub(super) record: Record,
+}
+
+impl AcknowledgedRecord {
+    /// Returns whether `other` is a replica of this record.
+    pub(super) fn matches(&self, other: &Record) -> bool {
+        (self.record.client, self.record.stamp) == (other.client, other.stamp)
+    }
+}
+
+/// A record that a consumer has processed.
+#[derive(Clone, Copy)]
+pub(super) struct ProcessedRecord {
+    pub(super) partition: TopicPartition,
+    pub(super) producer: NodeId,
+    pub(super) value: u32,
+    /// Whether the group had already moved past its offset.
+    pub(super) is_repeat: bool,
+}
+
+/// The recently acknowledged, lost and processed records. Each list is ordered oldest first.
+#[derive(Clone, Default)]
+pub(in crate::queue) struct QueueHistory {
+    pub(super) acknowledged: Vec<AcknowledgedRecord>,
+    /// The acknowledged records that a later leader lacked.
+    pub(super) lost: Vec<AcknowledgedRecord>,
+    pub(super) processed: VecMap<NodeId, Vec<ProcessedRecord>>,
+    /// The offset after the highest one processed in each partition since the last rewind.
+    processed_end: VecMap<TopicPartition, u64>,
+}
+
+/// Appends an item, and removes the oldest one if there are then more than `limit`.
+pub(in crate::queue) fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
+    items.push(item);
+    if items.len() > limit {
+        items.remove(0);
+    }
+}
+
+impl QueueHistory {
+    fn acknowledge(&mut self, entry: AcknowledgedRecord) {
+        self.acknowledged.retain(|known| !known.matches(&entry.record));
+        push_bounded(&mut self.acknowledged, entry, MAX_ACKNOWLEDGED);
+    }
+
+    /// Marks as lost the acknowledged records that the partition's leader lacks.
+    fn find_losses(&mut self, world: World<'_>, partition: TopicPartition) {
+        let Some(leader) = query::leader_replica(world, partition) else { return };
+        let lost = &mut self.lost;
+        self.acknowledged.retain(|entry| {
+            let Some(offset) = entry.offset.filter(|_| entry.partition == partition) else { return true };
+            let is_present = leader.log.get(offset).is_some_and(|record| entry.matches(record));
+            if !is_present {
+                push_bounded(lost, *entry, MAX_SHOWN);
+            }
+            is_present
+        });
+    }
+}
+
+impl History<Queue> for QueueHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(id) = step.node else { return };
+        for (partition, offset, client, stamp) in record_tracker::acknowledged(step) {
+            let Some(replica) = query::replica(world, id, partition) else { continue };
+            let record = replica.log.get(offset).filter(|it| (it.client, it.stamp) == (client, stamp));
+            let Some(&record) = record else { continue };
+            self.acknowledge(AcknowledgedRecord { partition, offset: Some(offset), record });
+            // A deposed leader may still acknowledge after its successor is elected.
+            if query::leader_replica(world, partition).is_some_and(|leader| leader.epoch > replica.epoch) {
+                self.find_losses(world, partition);
+            }
+        }
+        if let Some(Command::Seek { .. }) = step.command() {
+            self.processed_end = VecMap::new();
+            self.processed.remove(&id);
+        }
+        for note in step.notes() {
+            match *note {
+                Note::BecameLeader { partition, .. } => self.find_losses(world, partition),
+                Note::SentOff { .. } => {
+                    for sent in step.sent() {
+                        if let Message::Produce { partition, record, .. } = *sent.body {
+                            self.acknowledge(AcknowledgedRecord { partition, offset: None, record });
+                        }
+                    }
+                }
+                Note::Processed { partition, offset, client, value } => {
+                    let end = self.processed_end.entry(partition).or_insert(0);
+                    let entry =
+                        ProcessedRecord { partition, producer: client, value, is_repeat: offset < *end };
+                    *end = (*end).max(offset.saturating_add(1));
+                    push_bounded(self.processed.entry(id).or_default(), entry, MAX_SHOWN);
+                }
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! The diagram of the replicated log: producers, brokers with one log per partition, and the consumer group.
+//!
+//! Colour identifies the partition. Records flow from left to right, or from top to bottom on a narrow screen.
+
+mod appearance;
+mod brokers;
+mod clients;
+mod fields;
+pub(super) mod history;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font, layout,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::queue::{
+    BROKER, CONSUMER, CONTROLLER, Message, PRODUCER, Params, ProduceResult, Queue, Record, Stable,
+    TopicPartition,
+};
+use faultscope_scene::{ColorToken, Icon, Rect};
+use faultscope_sim::Status;
+
+use self::appearance::{broker_appearance, controller_appearance, log_appearance};
+use self::history::QueueHistory;
+use super::model::{MAX_VALUE, QueueModel};
+use super::strings::{self, command, command_name, setting};
+use super::{Node, World, query};
+
+/// The width from which clients are drawn beside the brokers, in pixels.
+pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;
+
+/// The rectangles of the nodes, with clients and brokers in id order.
+struct NodeRegions {
+    controller: Rect,
+    producers: Vec<Rect>,
+    brokers: Vec<Rect>,
+    consumers: Vec<Rect>,
+}
+
+impl LabView for QueueModel {
+    type History = QueueHistory;
+
+    const FORMATTERS: Formatters<Queue> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Queue> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("E{epoch}");
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let name = match node.role() {
+            CONTROLLER => strings::CONTROLLER,
+            BROKER => strings::BROKER,
+            PRODUCER => strings::PRODUCER,
+            _ => strings::CONSUMER,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let Some(params) = node.params() else { return NodeAppearance::default() };
+        let summary = |role: LocalizedText, remark| NodeAppearance {
+            role: role.get(lang).to_owned(),
+            remark,
+            ..NodeAppearance::default()
+        };
+        match (node.machine(), node.durable()) {
+            (Some(Queue::Controller(controller)), _) => controller_appearance(controller, lang),
+            (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, params, lang),
+            (Some(Queue::Producer(producer)), _) => {
+                let count = producer.unacked.len().to_string();
+                summary(strings::PRODUCER, strings::UNACKNOWLEDGED.fill(lang, &[("count", &count)]))
+            }
+            (Some(Queue::Consumer(consumer)), _) => summary(
+                strings::CONSUMER,
+                strings::TOTAL.fill(lang, &[("sum", &consumer.app_state.sum.to_string())]),
+            ),
+            (None, Some(Stable::Broker { logs, .. })) => match &logs[..] {
+                [(log, _)] => log_appearance(log, 0, 0, params),
+                _ => NodeAppearance::default(),
+            },
+            _ => NodeAppearance::default(),
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &QueueHistory, diagram: &mut Diagram<'_>) {
+        let Some(params) = world.params() else { return diagram.peers() };
+        let (producers, consumers): (Vec<NodeId>, Vec<NodeId>) =
+            world.clients().map(|node| node.id).partition(|&id| params.is_producer(id));
+        let regions = if diagram.area().width >= MIN_FLOW_WIDTH {
+            wide_regions(diagram, params, producers.len(), consumers.len())
+        } else {
+            narrow_regions(diagram, params, producers.len(), consumers.len())
+        };
+        draw_controller(world, params, diagram, regions.controller);
+        brokers::draw(world, params, history, diagram, &regions.brokers);
+        for (&id, &rect) in producers.iter().zip(&regions.producers) {
+            clients::draw_producer(world, params, history, diagram, id, rect);
+        }
+        for (&id, &rect) in consumers.iter().zip(&regions.consumers) {
+            clients::draw_consumer(world, params, history, diagram, id, rect);
+        }
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let labeled = MessageStyle::labeled;
+        match message {
+            Message::Produce { partition, record, .. } => {
+                labeled("Produce").with_payload(record_chip(*partition, record))
+            }
+            Message::ProduceResponse { result: ProduceResult::Stored(_), .. } => {
+                labeled(strings::ACK.get(lang))
+            }
+            Message::ProduceResponse { .. } | Message::OffsetCommitResponse { is_ok: false, .. } => {
+                labeled(strings::REJECTED.get(lang))
+            }
+            Message::FetchResponse { partition, records, .. } if !records.is_empty() => labeled("Fetch")
+                .with_payload(Chip::new(strings::format_batch(records), partition_tint(*partition))),
+            Message::OffsetCommit { partition, offset, .. } => {
+                let label = strings::OFFSET_NUMBER.fill(lang, &[("offset", &offset.to_string())]);
+                labeled("OffsetCommit").with_payload(Chip::new(label, partition_tint(*partition)))
+            }
+            Message::WriteTxnMarkers { partition, marker } => {
+                labeled("WriteTxnMarkers").with_payload(record_chip(*partition, marker))
+            }
+            Message::EndTxn { is_commit: true, .. } => labeled(strings::COMMIT.get(lang)),
+            Message::EndTxn { .. } => labeled(strings::ABORT.get(lang)),
+            Message::AlterPartition { .. } => labeled("AlterPartition"),
+            _ => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let running = |role| world.clients().find(|node| node.role() == role && node.status == Status::Up);
+        let (producer, consumer) =
+            (running(PRODUCER).map(|node| node.id), running(CONSUMER).map(|node| node.id));
+        let partitions = world.params().into_iter().flat_map(Params::all_partitions);
+        let leaders: Vec<_> =
+            partitions.filter_map(|partition| query::leader_replica(world, partition)).collect();
+        let newest =
+            leaders.iter().filter_map(|it| it.log.iter_from(0).rfind(|(_, record)| record.is_data()));
+        let value = newest.map(|(_, record)| u64::from(record.value)).max().unwrap_or(0) % MAX_VALUE + 1;
+        vec![
+            Control::command(strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
+            // Without a workload, consumers poll only on command.
+            match settings.number(setting::SENDS) {
+                0 => Control::command(strings::POLL, &world, consumer, command_name::POLL),
+                _ => Control::crash(strings::CRASH_CONSUMER, &world, consumer),
+            },
+            Control::crash(strings::CRASH_LEADER, &world, leaders.first().and_then(|replica| replica.leader)),
+            Control::heal(&world),
+        ]
+    }
+
+    /// Returns the highest leader epoch.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let partitions = query::controller(world).map(|controller| &controller.partitions);
+        partitions.into_iter().flatten().map(|partition| u64::from(partition.epoch)).max().unwrap_or(0)
+    }
+}
+
+fn wide_regions(
+    diagram: &mut Diagram<'_>,
+    params: &Params,
+    producers: usize,
+    consumers: usize,
+) -> NodeRegions {
+    let mut area = diagram.area();
+    let (side, gap) = ((0.17 * area.width).clamp(109.0, 150.0), (0.2 * area.width - 90.0).clamp(16.0, 100.0));
+    let mut left = area.take_left(side);
+    area.take_left(gap);
+    let mut group = Vec::new();
+    if consumers > 0 {
+        let column = area.take_right(side + 8.0);
+        area.take_right(gap);
+        let height = consumers as f64 * 160.0 + 24.0;
+        let title = diagram.localize(strings::CONSUMER_GROUP);
+        let mut widgets = diagram.widgets(None);
+        let inside = widgets.zone(column.centered(column.width, height), "", Tint::Neutral);
+        let mut inside = Rect { x: inside.x - 4.0, width: side, ..inside };
+        widgets.text(inside.take_top(18.0), title, font::CAPTION.middle(), ColorToken::InkSoft);
+        group = layout::lanes(inside, consumers, 136.0, 20.0);
+    }
+    let rows = f64::from(params.partitions) + if params.transactions { 1.0 } else { 0.0 };
+    let controller = left.take_bottom((54.0 + 22.0 * rows).min(0.42 * left.height));
+    left.take_bottom(14.0);
+    let count = usize::from(params.brokers);
+    let spacing = (area.height / count as f64 - 100.0).clamp(8.0, 44.0);
+    NodeRegions {
+        controller,
+        producers: layout::lanes(left, producers, 136.0, 12.0),
+        brokers: layout::lanes(area, count, 80.0 + 40.0 * f64::from(params.partitions), spacing),
+        consumers: group,
+    }
+}
+
+fn narrow_regions(diagram: &Diagram<'_>, params: &Params, producers: usize, consumers: usize) -> NodeRegions {
+    let mut area = diagram.area();
+    let (height, gap) = if diagram.is_short() { (26.0, 8.0) } else { (69.0, 18.0) };
+    let top = area.take_top(height);
+    area.take_top(gap);
+    let bottom = area.take_bottom(if consumers > 0 { height.min(58.0) } else { 0.0 });
+    area.take_bottom(if consumers > 0 { gap } else { 0.0 });
+    NodeRegions {
+        controller: top.column(producers, producers + 1, 12.0),
+        producers: (0..producers).map(|index| top.column(index, producers + 1, 12.0)).collect(),
+        brokers: layout::lanes(area.inset(12.0, 0.0), usize::from(params.brokers), 150.0, gap / 2.0 + 2.0),
+        consumers: (0..consumers)
+            .map(|index| bottom.column(index, consumers, 12.0).centered(240.0, height))
+            .collect(),
+    }
+}
+
+/// Draws the controller with each partition's in-sync replicas and the state of an unfinished transaction.
+fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
+    let (id, lang) = (params.controller(), diagram.lang());
+    let style = diagram.node_style(id, NodeShape::Box);
+    let mut inside = diagram.data_box(id, rect, NodeStyle { icon: Some(Icon::Eye), ..style });
+    let Some(controller) = query::controller(world) else { return };
+    let mut widgets = diagram.widgets(id);
+    let count = controller.partitions.len();
+    if rect.height < 50.0 {
+        let in_sync = controller.partitions.iter().map(|partition| partition.isr.len()).min().unwrap_or(0);
+        let tint = if in_sync < usize::from(params.brokers) { Tint::Warn } else { Tint::Neutral };
+        let text = format!("{} {in_sync}", strings::ISR.get(lang));
+        widgets.text(inside, &text, font::CAPTION, tint.text());
+        return;
+    }
+    if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
+        let transaction = appearance::describe_transaction(controller, lang);
+        widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
+    }
+    if inside.height >= 14.0 + 15.0 * count as f64 {
+        let choices = [strings::IN_SYNC_REPLICAS.get(lang), strings::ISR.get(lang)];
+        widgets.first_fitting(inside.take_top(15.0), &choices, font::CAPTION, ColorToken::InkSoft);
+    } else {
+        widgets.text(inside.take_left(28.0), strings::ISR.get(lang), font::CAPTION, ColorToken::InkSoft);
+    }
+    for (index, (name, partition)) in params.all_partitions().zip(&controller.partitions).enumerate() {
+        let row = inside.row(index, count, 3.0);
+        let mut row = row.centered(row.width, 20.0);
+        if count > 1 && row.width >= 22.0 + 26.0 * f64::from(params.brokers) {
+            widgets.text(row.take_left(22.0), &format!("P{index}"), font::CAPTION, ColorToken::InkSoft);
+        }
+        for (column, broker) in params.brokers().enumerate() {
+            let state = match () {
+                () if partition.leader == Some(broker) => ChipState::Emphasized,
+                () if partition.isr.contains(&broker) => ChipState::Stored,
+                () if partition.elr.contains(&broker) => ChipState::Pending,
+                () => continue,
+            };
+            let cell = row.column(column, usize::from(params.brokers).max(3), 4.0);
+            widgets.chip(cell, &Chip::new(broker.to_string(), partition_tint(name)).with_state(state));
+        }
+    }
+}
+
+fn partition_tint(partition: TopicPartition) -> Tint {
+    Tint::owner(usize::from(partition))
+}
+
+/// Returns a record's chip. Transaction markers are not data, so they have no colour.
+fn record_chip(partition: TopicPartition, record: &Record) -> Chip {
+    let tint = if record.is_data() { partition_tint(partition) } else { Tint::Neutral };
+    Chip::new(strings::record_label(record), tint)
+}

@@ -1,0 +1,15 @@
+//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+
+use faultscope_core::collections::PersistentMap;
+use faultscope_protocol::queue::work_queue::{QueuedMessage, Stable, WorkQueueNode};
+
+use super::Node;
+
+/// Returns the broker's queue, from disk if the broker is down.
+pub(super) fn queued_messages(node: Node<'_>) -> Option<&PersistentMap<u64, QueuedMessage>> {
+    match (node.machine(), node.durable()) {
+        (Some(WorkQueueNode::Broker(broker)), _) => Some(&broker.items),
+        (None, Some(Stable::Broker(items, _))) => Some(items),
+        _ => None,
+    }
+}

@@ -1,0 +1,29 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::queue::work_queue::WorkQueueNode;
+use serde_json::{Map, Value, json};
+
+use crate::queue::work_queue::Node;
+use crate::queue::work_queue::query::queued_messages;
+
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(WorkQueueNode::Worker(worker)) => json!({
+            "role": "worker",
+            "held": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
+            "processed": worker.processed,
+            "connection": worker.connection,
+        }),
+        Some(WorkQueueNode::Publisher(publisher)) => json!({
+            "role": "publisher",
+            "unconfirmed": publisher.unconfirmed.iter().map(|it| it.1).collect::<Vec<_>>(),
+        }),
+        broker => json!({
+            "role": "broker",
+            "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
+            "dropped": if let Some(WorkQueueNode::Broker(broker)) = broker { broker.dropped } else { 0 },
+        }),
+    };
+    merge_fields([value])
+}

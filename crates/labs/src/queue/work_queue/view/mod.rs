@@ -1,0 +1,247 @@
+//! The diagram of the work queue: publishers, the broker's queue, and workers with their prefetched messages.
+//!
+//! Colour identifies the worker that a message was delivered to.
+
+mod fields;
+mod history;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::layout::{self, Tier};
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::queue::work_queue::{BROKER, Message, Stable, WORKER, WorkQueueNode};
+use faultscope_scene::{ColorToken, Icon, Rect};
+use faultscope_sim::Status;
+
+use self::fields::state;
+use self::history::WorkQueueHistory;
+use super::model::{MAX_VALUE, WorkQueueModel};
+use super::query::queued_messages;
+use super::strings::{self, command};
+use super::{Node, World};
+use crate::queue::strings::ACK;
+use crate::queue::view::MIN_FLOW_WIDTH;
+
+impl LabView for WorkQueueModel {
+    type History = WorkQueueHistory;
+
+    const FORMATTERS: Formatters<WorkQueueNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<WorkQueueNode> = state;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let name = match node.role() {
+            _ if node.id.is_client() => strings::PUBLISHER,
+            BROKER => strings::BROKER,
+            _ => strings::WORKER,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let (text, count) = match node.machine() {
+            Some(WorkQueueNode::Worker(worker)) => (strings::DONE, worker.processed),
+            Some(WorkQueueNode::Publisher(publisher)) => {
+                (strings::UNCONFIRMED, publisher.unconfirmed.len() as u64)
+            }
+            Some(WorkQueueNode::Broker(broker)) => (strings::QUEUED, broker.items.len() as u64),
+            None => return NodeAppearance::default(),
+        };
+        let remark = text.fill(lang, &[("count", &count.to_string())]);
+        NodeAppearance { role: self.node_name(world, node, lang), remark, ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, history: &WorkQueueHistory, diagram: &mut Diagram<'_>) {
+        let Some(broker) = world.servers().next() else { return };
+        let (area, publishers, workers) = (diagram.area(), world.clients().len(), world.servers().len() - 1);
+        let rects = if area.width >= MIN_FLOW_WIDTH {
+            let columns = [
+                Tier::new(publishers, 130.0, 84.0),
+                Tier::new(1, 390.0, 340.0),
+                Tier::new(workers, 190.0, 96.0),
+            ];
+            layout::flow(area, &columns, 0.07 * area.width)
+        } else {
+            let rows = [
+                Tier::new(publishers, 170.0, 62.0),
+                Tier::new(1, area.width, 186.0),
+                Tier::new(workers, 190.0, 100.0),
+            ];
+            layout::tiers(area, &rows, if diagram.is_short() { 14.0 } else { 36.0 })
+        };
+        let nodes = world.clients().chain(world.servers());
+        for (node, rect) in nodes.zip(rects.into_iter().flatten()) {
+            if node.id == broker.id {
+                draw_broker(node, history, diagram, rect);
+                continue;
+            }
+            diagram.link(broker.id, node.id);
+            let mut style = diagram.node_style(node.id, NodeShape::Box);
+            let inside = if node.id.is_client() {
+                if rect.height < 50.0 && rect.width < 150.0 {
+                    style.name.clear();
+                }
+                diagram.data_box(node.id, rect, style)
+            } else {
+                if font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0 > rect.width
+                {
+                    style.name.clear();
+                }
+                let tint = worker_tint(node.id);
+                diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Server), tint, ..style })
+            };
+            draw_held_messages(node, diagram, inside);
+        }
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        match *message {
+            Message::Publish { value, .. } => {
+                labeled(strings::PUBLISH).with_payload(Chip::new(value.to_string(), Tint::Neutral))
+            }
+            Message::Deliver { value, times, .. } => {
+                labeled(if times > 1 { strings::REDELIVER } else { strings::DELIVER })
+                    .with_payload(Chip::new(value.to_string(), worker_tint(to)))
+            }
+            Message::Confirm { .. } => labeled(strings::CONFIRM),
+            Message::Ack { .. } => labeled(ACK),
+            Message::Consume { .. } | Message::Close { .. } => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let broker = world.servers().next();
+        let worker = world.servers().find(|node| node.role() == WORKER && node.status == Status::Up);
+        let newest = broker.and_then(queued_messages).and_then(|items| items.values().next_back());
+        let value = newest.map_or(0, |item| u64::from(item.value)) % MAX_VALUE + 1;
+        let publisher = world.clients().next().map(|node| node.id);
+        vec![
+            Control::command(strings::PUBLISH_FIVE, &world, publisher, &format!("publish.{value}.5")),
+            Control::crash(strings::CRASH_WORKER, &world, worker.map(|node| node.id)),
+            Control::crash(strings::CRASH_BROKER, &world, broker.map(|node| node.id)),
+            Control::heal(&world),
+        ]
+    }
+}
+
+fn worker_tint(id: NodeId) -> Tint {
+    Tint::owner(usize::from(id.number().saturating_sub(2)))
+}
+
+/// Draws a publisher's unconfirmed messages, or a worker's prefetched ones and its progress on the first.
+fn draw_held_messages(node: Node<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let mut widgets = diagram.widgets(node.id);
+    let chips: Vec<Chip> = match node.machine() {
+        Some(WorkQueueNode::Publisher(publisher)) => {
+            if rect.height >= 36.0 {
+                let caption = strings::AWAITING_CONFIRM.get(lang);
+                widgets.text(rect.take_top(16.0), caption, font::CAPTION, ColorToken::InkSoft);
+            }
+            let chip = |value: u32| Chip::new(value.to_string(), Tint::Neutral).pending_if(true);
+            publisher.unconfirmed.iter().map(|(_, value)| chip(*value)).collect()
+        }
+        Some(WorkQueueNode::Worker(worker)) => {
+            let tint = worker_tint(node.id);
+            if rect.height >= 30.0 {
+                let progress =
+                    node.timers().find(|timer| node.timer_name(timer) == "work").map_or(0.0, |timer| {
+                        now_us.saturating_sub(timer.set_us) as f64
+                            / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64
+                    });
+                widgets.bar(rect.take_bottom(4.0), progress, 0.0, tint);
+                rect.take_bottom(4.0);
+            }
+            let state = |index| if index == 0 { ChipState::Emphasized } else { ChipState::Stored };
+            let values = worker.held.iter().map(|(_, _, value, _)| value.to_string());
+            values.enumerate().map(|(index, value)| Chip::new(value, tint).with_state(state(index))).collect()
+        }
+        _ => return,
+    };
+    widgets.chips(rect, &chips);
+}
+
+fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let lang = diagram.lang();
+    let style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
+    // Lost and repeated messages go below the box, which stays level with the other nodes if there is room.
+    rect.take_top(((rect.height - 140.0) / 2.0).min(rect.height - 236.0));
+    let inside = diagram.node(node.id, rect.take_top((rect.height - 46.0).clamp(102.0, 140.0)), &style);
+    rect.take_top(4.0);
+    let mut widgets = diagram.widgets(node.id);
+    draw_queue(node, &mut widgets, inside, lang);
+    let chip = |value: u32, tint, state| Chip::new(value.to_string(), tint).with_state(state);
+    let lost: Vec<Chip> =
+        history.lost.iter().map(|it| chip(it.value, Tint::Neutral, ChipState::Lost)).collect();
+    let repeated: Vec<Chip> =
+        history.repeated.iter().map(|&it| chip(it, Tint::Warn, ChipState::Stored)).collect();
+    for (caption, color, chips) in
+        [(strings::LOST, ColorToken::Danger, lost), (strings::REPEATED, ColorToken::Warn, repeated)]
+    {
+        if !chips.is_empty() && rect.height >= 36.0 {
+            let mut row = rect.take_top(44.0);
+            widgets.text(row.take_top(16.0), caption.get(lang), font::BODY.bold(), color);
+            row.take_top(5.0);
+            widgets.chips(row, &chips);
+        }
+    }
+}
+
+/// Draws the queue with its front on the right, and below each delivered message the worker that holds it.
+fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, lang: Lang) {
+    let Some(items) = queued_messages(node) else { return };
+    let channels = match node.machine() {
+        Some(WorkQueueNode::Broker(broker)) => broker.channels.iter().collect(),
+        _ => Vec::new(),
+    };
+    let holder = |position| channels.iter().find(|(_, it)| it.unacked.contains(position)).map(|(id, _)| **id);
+    let unacked: usize = channels.iter().map(|(_, channel)| channel.unacked.len()).sum();
+    let on_disk = match node.durable() {
+        Some(Stable::Broker(_, next)) => items.len() - items.range(*next..u64::MAX).count(),
+        _ => 0,
+    };
+    let mut caption = rect.take_top(16.0);
+    widgets.text(caption.take_right(60.0), strings::FRONT.get(lang), font::CAPTION.end(), ColorToken::Quiet);
+    let mut strip = rect.take_top((rect.height - 34.0).clamp(20.0, 36.0));
+    let holders = rect.take_top(15.0);
+    let digits = items.values().next_back().map_or(0, |item| item.value.to_string().len());
+    let window = StripWindow::newest(0..0, strip.width, (7.0 * digits as f64 + 4.0).max(24.0));
+    let hidden = (items.len() as u64).saturating_sub(window.slots);
+    if hidden > 0 {
+        widgets.text(caption, &format!("+{hidden}"), font::CAPTION, ColorToken::InkSoft);
+    }
+    strip = strip.inset(0.0, 1.0);
+    let visible: Vec<_> = items.iter().take(window.slots as usize).collect();
+    let item_at = |slot: u64| visible.get((window.slots - 1 - slot) as usize);
+    widgets.strip(strip, window, &|slot| {
+        let (position, item) = item_at(slot)?;
+        let worker = holder(position);
+        Some(
+            Chip::new(item.value.to_string(), worker.map_or(Tint::Neutral, worker_tint))
+                .pending_if(worker.is_some()),
+        )
+    });
+    for slot in window.indices() {
+        let worker = item_at(slot).and_then(|(position, _)| holder(position));
+        if let Some((worker, cell)) = worker.zip(window.cell(holders, slot)) {
+            widgets.first_fitting(cell, &[&worker.to_string()], font::CAPTION.middle(), ColorToken::InkSoft);
+        }
+    }
+    let [ready, unacked, on_disk] =
+        [items.len().saturating_sub(unacked), unacked, on_disk].map(|it| it.to_string());
+    let counts = [("ready", ready.as_str()), ("unacked", &unacked), ("stored", &on_disk)];
+    widgets.paragraph(rect, &strings::QUEUE_COUNTS.fill(lang, &counts), font::BODY, ColorToken::InkSoft);
+}

@@ -1,0 +1,55 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::QuorumModel;
+use super::properties::{self, ConsistencyGuarantee};
+use super::strings::{self, setting};
+
+/// The correct variants tolerate any fault except disk loss.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::REPLICAS_ARE_KNOWN],
+};
+
+const SUFFICIENT_TIMEOUT: SettingConstraint = SettingConstraint {
+    description: strings::TIMING,
+    holds: |settings| settings.number(setting::TIMEOUT_US) > settings.round_trip_us().saturating_mul(2),
+};
+const OVERLAP: SettingConstraint = SettingConstraint {
+    description: strings::QUORUMS_OVERLAP,
+    holds: |settings| {
+        settings.number(setting::READ_QUORUM) + settings.number(setting::WRITE_QUORUM)
+            > settings.number(setting::REPLICAS)
+    },
+};
+const COUNTER_VERSIONS: SettingConstraint = SettingConstraint {
+    description: strings::NUMBERED,
+    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Number,
+};
+const VECTOR_VERSIONS: SettingConstraint = SettingConstraint {
+    description: strings::CLOCKED,
+    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Vector,
+};
+
+impl LabAssumptions for QuorumModel {
+    /// Allows time after healing for replicas to converge and queued commands to finish.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        properties::convergence_timeout_us(settings)
+            .saturating_mul(2)
+            .max(settings.number(setting::TIMEOUT_US).saturating_mul(4))
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        match self.guarantee {
+            ConsistencyGuarantee::NoLostUpdates => &[SUFFICIENT_TIMEOUT, VECTOR_VERSIONS],
+            ConsistencyGuarantee::Fresh | ConsistencyGuarantee::Linearizable => {
+                &[SUFFICIENT_TIMEOUT, OVERLAP, COUNTER_VERSIONS]
+            }
+        }
+    }
+}

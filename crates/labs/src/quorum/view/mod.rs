@@ -1,0 +1,386 @@
+//! The quorum diagram: a row of replicas between the clients, with outlines around the latest write quorum and
+//! read quorum. Each version has its own colour, so stale replicas stand out.
+
+mod appearance;
+mod client;
+mod fields;
+mod history;
+mod merkle_tree;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::quorum::{
+    Command, Message, Params, Quorum, Record, Records, Rule, Subtree, Version,
+};
+use faultscope_scene::{Anchor, ColorToken, Rect, Style};
+
+use self::appearance::{client_appearance, replica_appearance};
+use self::history::{QuorumHistory, QuorumSet};
+use super::model::{MAX_VALUE, QuorumModel};
+use super::query::{self, Store, storage};
+use super::strings::{self, command, format_items, format_value, setting};
+use super::{Node, World};
+
+/// The height of a quorum outline's label, in pixels.
+const LABEL_HEIGHT: f64 = 18.0;
+/// The number of keys from which anti-entropy is drawn as a Merkle tree.
+const MIN_TREE_KEYS: u8 = 3;
+
+impl LabView for QuorumModel {
+    type History = QuorumHistory;
+
+    const FORMATTERS: Formatters<Quorum> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Quorum> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+
+    /// Names a client, or a server by whether it replicates any key of the workload.
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let Some(params) = world.params() else { return String::new() };
+        let is_replica = (1..=params.keys).any(|key| query::replicas(world, key).any(|id| id == node.id));
+        let name = match is_replica {
+            _ if node.id.is_client() => strings::CLIENT,
+            true => strings::REPLICA,
+            false if params.is_enabled(Rule::OwnReplicas) => strings::SERVER,
+            false => strings::FALLBACK,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine() {
+            Some(Quorum::Client(client)) => client_appearance(client, lang),
+            _ => replica_appearance(world, node, lang),
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>) {
+        let Some(params) = world.params() else { return };
+        let mut area = diagram.area();
+        let has_tree = params.keys >= MIN_TREE_KEYS;
+        let is_wide = diagram.is_wide();
+        let client_height = (area.height * 0.19).clamp(62.0, 96.0);
+        let top = area.take_top(client_height);
+        let mut bottom =
+            area.take_bottom(if has_tree { (area.height * 0.33).min(130.0) } else { client_height });
+        let mut clients: Vec<NodeId> = world.clients().map(|node| node.id).collect();
+        let lower = clients.split_off(if has_tree { clients.len() } else { clients.len().min(1) });
+        if is_wide {
+            draw_formula(diagram, params, bottom.take_left(bottom.width * 0.34).inset(8.0, 4.0));
+        } else if !has_tree {
+            draw_formula(diagram, params, bottom.take_left(if lower.len() < 2 { 92.0 } else { 0.0 }));
+        }
+        if has_tree {
+            merkle_tree::draw(world, history.comparison.as_ref(), diagram, bottom);
+        }
+        // The upper client sits left of centre, as the lower ones sit right of it.
+        let top = if is_wide && !has_tree { Rect { width: top.width * 0.72, ..top } } else { top };
+        for (row, ids) in [(top, &clients), (bottom, &lower)] {
+            for (index, &id) in ids.iter().enumerate() {
+                let rect = row.column(index, ids.len(), 6.0).centered(410.0, row.height);
+                client::draw(world, history, diagram, id, rect);
+            }
+        }
+        let height = (area.height - 2.0 * LABEL_HEIGHT - 0.3 * area.height)
+            .clamp(if params.keys > 1 { 116.0 } else { 98.0 }, 150.0);
+        draw_replicas(world, history, diagram, area.centered(area.width - 12.0, height));
+    }
+
+    /// Styles a message. A write's version query and routine anti-entropy are drawn as background traffic.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let is_read = |op: u64| match world
+            .node(if from.is_client() { from } else { to })
+            .and_then(Node::machine)
+        {
+            Some(Quorum::Client(client)) => {
+                client.call.iter().any(|call| call.op == op && matches!(call.command, Command::Read { .. }))
+                    || client.reads.iter().any(|read| read.op == op)
+            }
+            _ => false,
+        };
+        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let carrying = |style: MessageStyle, records: &Records| style.with_payload(value_chip(records));
+        let has_tree = world.params().is_some_and(|params| params.keys >= MIN_TREE_KEYS);
+        match message {
+            Message::Get { op, .. } | Message::Found { op, .. } if !is_read(*op) => {
+                MessageStyle::background()
+            }
+            Message::Hash { branch: Subtree::ROOT, .. } if !has_tree => MessageStyle::background(),
+            Message::Get { key, .. } => name.with_payload(Chip::new(format!("k{key}?"), Tint::Neutral)),
+            Message::Hash { branch, .. } => name.with_payload(Chip::new(branch.to_string(), Tint::Neutral)),
+            Message::Stored { .. } | Message::Taken { .. } => labeled(strings::ACK),
+            Message::Found { records, .. } => carrying(MessageStyle::default(), records),
+            Message::Put { records, .. }
+            | Message::Repair { records, .. }
+            | Message::Handoff { records, .. }
+            | Message::Sync { records, .. } => carrying(name, records),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let client = |number| world.node(NodeId::client(number)).map(|node| node.id);
+        // A value above every stored one makes the new write distinguishable.
+        let stored = world.servers().filter_map(|node| storage(node)?.0.get(&1)).flatten();
+        let highest = stored.flat_map(|record| &record.items).max().map_or(0, |&item| u64::from(item));
+        let sizes = 1..=settings.number(setting::REPLICAS);
+        vec![
+            Control::command(
+                strings::SEND_WRITE,
+                &world,
+                client(1),
+                &format!("write.1.{}", highest % MAX_VALUE + 1),
+            ),
+            Control::command(strings::SEND_READ, &world, client(2).or(client(1)), "read.1"),
+            Control::slider(strings::WRITE_QUORUM_SIZE, setting::WRITE_QUORUM.key, sizes.clone()),
+            Control::slider(strings::READ_QUORUM_SIZE, setting::READ_QUORUM.key, sizes),
+        ]
+    }
+
+    /// Returns the colour index of the newest version on any server.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let stores = world.servers().filter_map(storage).map(|(store, _)| store);
+        stores.flat_map(Store::values).map(newest_epoch).max().unwrap_or(0)
+    }
+}
+
+/// Draws R + W against N, unless that would answer an open question.
+fn draw_formula(diagram: &mut Diagram<'_>, params: &Params, rect: Rect) {
+    if diagram.options.is_question_open {
+        return;
+    }
+    let Params { read_quorum: r, write_quorum: w, replicas: n, .. } = *params;
+    let must_overlap = r + w > n;
+    let sign = if must_overlap { ">" } else { "≤" };
+    let caption = match must_overlap {
+        _ if rect.width < 150.0 => format!("R + W {sign} N"),
+        true if params.is_enabled(Rule::OwnReplicas) => diagram.localize(strings::MUST_OVERLAP).to_owned(),
+        true => diagram.localize(strings::FALLBACKS_MAY_MISS).to_owned(),
+        false => diagram.localize(strings::MAY_NOT_OVERLAP).to_owned(),
+    };
+    let tint = if must_overlap { Tint::Neutral } else { Tint::Warn };
+    let rect = rect.centered(rect.width - 6.0, 66.0);
+    diagram.widgets(None).headline(rect, &format!("{r} + {w} {sign} {n}"), &caption, tint);
+}
+
+fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagram<'_>, row: Rect) {
+    let count = world.servers().len();
+    let gap = (row.width / count as f64 * 0.16).clamp(5.0, 30.0);
+    let row = row.centered(count as f64 * 190.0, row.height);
+    let rects: Vec<(NodeId, Rect)> =
+        world.servers().enumerate().map(|(index, node)| (node.id, row.column(index, count, gap))).collect();
+    let (write, read) = (history.write.as_ref(), history.read.as_ref());
+    let contains = |quorum: Option<&QuorumSet>, id| quorum.is_some_and(|quorum| quorum.members.contains(&id));
+    let Some(params) = world.params() else { return };
+    let is_complete = |quorum: Option<&QuorumSet>, size: u8| {
+        quorum.is_some_and(|quorum| quorum.members.len() >= usize::from(size))
+    };
+    let is_disjoint = is_complete(write, params.write_quorum)
+        && is_complete(read, params.read_quorum)
+        && !rects.iter().any(|&(id, _)| contains(write, id) && contains(read, id));
+    let margin = (gap / 2.0 - 1.0).min(9.0);
+    if let Some(write) = write {
+        let size = params.write_quorum.to_string();
+        let labels = [strings::WRITE_QUORUM.fill(diagram.lang(), &[("size", &size)]), format!("W = {size}")];
+        draw_quorum(diagram, write, &rects, margin, &labels, Tint::Epoch(write.epoch));
+    }
+    if let Some(read) = read {
+        let size = params.read_quorum.to_string();
+        let text = if is_disjoint { strings::NO_OVERLAP } else { strings::READ_QUORUM };
+        let labels = [text.fill(diagram.lang(), &[("size", &size)]), format!("R = {size}")];
+        let tint = if is_disjoint { Tint::Danger } else { Tint::Neutral };
+        draw_quorum(diagram, read, &rects, margin, &labels, tint);
+    }
+    for (node, &(id, rect)) in world.servers().zip(&rects) {
+        let mut style = diagram.node_style(id, NodeShape::Cylinder);
+        if let Some(write) = write.filter(|_| contains(write, id) && contains(read, id)) {
+            let fill = Style::fill(Tint::Epoch(write.epoch).fill());
+            diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
+            diagram.localize(strings::IN_BOTH).clone_into(&mut style.status);
+            style.status_tint = Tint::Ok;
+        }
+        if rect.width < 96.0 {
+            style.name.clear();
+        }
+        let content = diagram.node(id, rect, &style);
+        draw_store(diagram, node, content);
+    }
+}
+
+/// Outlines each run of adjacent members, labels the widest, and joins the members to the client. A write's
+/// outline extends upwards and a read's downwards.
+fn draw_quorum(
+    diagram: &mut Diagram<'_>,
+    quorum: &QuorumSet,
+    rects: &[(NodeId, Rect)],
+    margin: f64,
+    labels: &[String; 2],
+    tint: Tint,
+) {
+    let is_write = quorum.epoch > 0;
+    let color = if tint == Tint::Neutral { ColorToken::InkSoft } else { tint.stroke() };
+    let mut widest = Rect::default();
+    for run in rects.split(|(id, _)| !quorum.members.contains(id)) {
+        let Some(bounds) = run.iter().map(|&(_, rect)| rect).reduce(Rect::union) else { continue };
+        let mut outline = bounds.inflated(margin);
+        outline.height += LABEL_HEIGHT;
+        outline.y -= if is_write { LABEL_HEIGHT } else { 0.0 };
+        let mut widgets = diagram.widgets(None).behind();
+        widgets.pen().rect(outline, 10.0, Style::fill(tint.fill()).faded(0.4));
+        widgets.pen().rect(outline, 10.0, Style::stroke(color, 2.0));
+        widest = if outline.width > widest.width + 1.0 { outline } else { widest };
+        for &(id, _) in run {
+            diagram.styled_link(quorum.client, id, Style::stroke(color, 1.25).faded(0.55));
+        }
+    }
+    let mut row = match is_write {
+        true => widest.take_top(LABEL_HEIGHT),
+        false => widest.take_bottom(LABEL_HEIGHT),
+    }
+    .inset(6.0, 2.0);
+    let font = font::BODY.bold().middle();
+    let Some(label) = labels.iter().find(|label| font.width_of(label) <= row.width) else { return };
+    let bounds =
+        if is_write { row.take_left(font.width_of(label)) } else { row.take_right(font.width_of(label)) };
+    let mut widgets = diagram.widgets(None);
+    // An opaque background hides the links that pass behind the label.
+    widgets.pen().rect(bounds, 3.0, Style::fill(ColorToken::Sheet));
+    widgets.text(
+        bounds,
+        label,
+        font,
+        if tint == Tint::Danger { ColorToken::Danger } else { ColorToken::Ink },
+    );
+}
+
+/// Formats a record's vector clock, such as `[c1:2 c2:1]`, if it has one.
+fn vector_clock(record: &Record) -> Option<String> {
+    matches!(record.version, Version::Vector(_)).then(|| format!("[{}]", record.version))
+}
+
+/// Formats a record with its vector clock, or else with its key and version.
+fn verbose_label(key: u8, record: &Record) -> String {
+    let value = format_items(&record.items);
+    match vector_clock(record) {
+        Some(clock) if key == 1 => format!("{value} {clock}"),
+        Some(clock) => format!("k{key} = {value} {clock}"),
+        None => format!("k{key} = {value} · {}", epoch_label(version_epoch(&record.version))),
+    }
+}
+
+/// Draws one chip for each version of each key, and a dashed chip for each hinted write.
+fn draw_store(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+    let Some((store, hints)) = storage(node) else { return };
+    let mut items: Vec<(Chip, [String; 3])> = Vec::new();
+    for (key, records) in store {
+        items.extend(records.iter().map(|record| {
+            let (value, epoch) = (format_items(&record.items), version_epoch(&record.version));
+            let labels = [verbose_label(*key, record), format!("k{key}={value}"), epoch_label(epoch)];
+            (Chip::new(value, Tint::Epoch(epoch)), labels)
+        }));
+    }
+    for ((owner, key), records) in hints {
+        let chip = value_chip(records).pending_if(true);
+        let labels =
+            [format!("k{key} = {} → {owner}", chip.label), format!("{}→{owner}", chip.label), String::new()];
+        items.push((chip, labels));
+    }
+    let has_keys = node.params().is_some_and(|params| params.keys > 1);
+    let no_data = diagram.localize(strings::NO_DATA);
+    let mut widgets = diagram.widgets(node.id);
+    if items.is_empty() {
+        widgets.first_fitting(rect, &[no_data], font::BODY.middle(), ColorToken::Quiet);
+    }
+    if let ([(chip, _)], Some((key, records))) = (&items[..], store.iter().next()) {
+        let mut cell = rect.centered(rect.width, 62.0);
+        widgets.chip(cell, &Chip::new("", chip.tint));
+        cell = cell.inset(1.0, if cell.height >= 44.0 { 4.0 } else { 0.0 });
+        if cell.height >= 27.0 {
+            let version = epoch_label(newest_epoch(records));
+            let clock = records.first().and_then(vector_clock).unwrap_or_else(|| version.clone());
+            widgets.first_fitting(
+                cell.take_bottom(13.0),
+                &[&clock, &version],
+                font::CAPTION.middle(),
+                ColorToken::Ink,
+            );
+        }
+        let (named, compact) = (format!("k{key} = {}", chip.label), format!("k{key}={}", chip.label));
+        // If space is short, keep the key only if there are several keys.
+        let label = match () {
+            () if font::TITLE.width_of(&named) <= cell.width => &named,
+            () if has_keys && font::CAPTION.width_of(&compact) <= cell.width => &compact,
+            () => &chip.label,
+        };
+        widgets.value(cell, label, 22.0, Anchor::Middle, ColorToken::Ink);
+        return;
+    }
+    let rect = rect.centered(rect.width, items.len() as f64 * (Chip::HEIGHT + 8.0));
+    let cells = layout::grid(rect, items.len(), 2.4, 2.0);
+    let fits = |label: &String| cells.iter().all(|cell| font::CAPTION.width_of(label) <= cell.width);
+    let is_verbose = items.iter().all(|(_, [long, ..])| fits(long));
+    for ((chip, [long, short, version]), &cell) in items.iter().zip(&cells) {
+        let versioned = format!("{short} {version}");
+        let label = match () {
+            () if is_verbose => long,
+            () if fits(&versioned) => versioned.trim_end(),
+            () if fits(short) => short,
+            () => &chip.label,
+        };
+        if is_verbose || fits(&versioned) || version.is_empty() || cell.height < 25.0 {
+            widgets.chip(cell, &Chip { label: label.to_owned(), ..chip.clone() });
+            continue;
+        }
+        widgets.chip(cell, &Chip::new("", chip.tint));
+        for (index, line) in [label, version].into_iter().enumerate() {
+            widgets.first_fitting(cell.row(index, 2, 0.0), &[line], font::CAPTION.middle(), ColorToken::Ink);
+        }
+    }
+}
+
+/// Version numbers from this value up are treated as timestamps in microseconds.
+const MIN_TIMESTAMP_US: u64 = 10_000;
+
+/// Returns a version's colour index, which differs between consecutive versions and between two clients'
+/// versions of the same number.
+fn version_epoch(version: &Version) -> u64 {
+    let writers = match version {
+        Version::Number(_, writer) => u64::from(writer.client.number()),
+        Version::Vector(entries) => {
+            entries.iter().map(|(writer, count)| u64::from(writer.client.number()) * count).sum()
+        }
+    };
+    version.number().saturating_mul(2) + writers % 2
+}
+
+/// Returns the colour index of the newest of `records`, or 0 if there are none.
+fn newest_epoch(records: &Records) -> u64 {
+    records.iter().map(|record| version_epoch(&record.version)).max().unwrap_or(0)
+}
+
+/// Returns a value in the colour of its newest version.
+fn value_chip(records: &Records) -> Chip {
+    Chip::new(format_value(records), Tint::Epoch(newest_epoch(records)))
+}
+
+/// Formats a colour index as a version number or timestamp.
+fn epoch_label(epoch: u64) -> String {
+    match epoch / 2 {
+        0 => String::new(),
+        number if number < MIN_TIMESTAMP_US => format!("v{number}"),
+        time_us => format!("{}.{}s", time_us / 1_000_000, time_us / 100_000 % 10),
+    }
+}

@@ -1,0 +1,160 @@
+//! The summary of each node: its role, its term and the end of its log.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
+
+use crate::raft::query::is_writing;
+use crate::raft::strings::{self, format_op_short};
+use crate::raft::{Node, World};
+
+/// Returns each server's term, using the durable term for crashed servers.
+pub(super) fn terms(world: World<'_>) -> impl Iterator<Item = u64> {
+    world.servers().map(|node| match node.machine() {
+        Some(raft) => raft.as_server().map_or(0, |server| server.current_term),
+        None => node.durable().map_or(0, |stable| stable.current_term),
+    })
+}
+
+/// The persistent part of a server's state.
+pub(super) struct DurableState {
+    pub(super) term: u64,
+    pub(super) voted_for: Option<NodeId>,
+    pub(super) log: Log,
+}
+
+pub(super) fn durable_state(node: Node<'_>, server: &Server) -> DurableState {
+    if !is_writing(node) {
+        return DurableState {
+            term: server.current_term,
+            voted_for: server.voted_for,
+            log: server.log.clone(),
+        };
+    }
+    let disk = node.durable().cloned().unwrap_or_default();
+    // In the variant that never persists votes, the in-memory vote applies until a crash.
+    let is_vote_volatile = node.params().is_some_and(|params| !params.is_enabled(Rule::PersistentVote));
+    let uses_memory_vote = is_vote_volatile && disk.current_term == server.current_term;
+    let voted_for = if uses_memory_vote { server.voted_for } else { disk.voted_for };
+    DurableState { term: disk.current_term, voted_for, log: disk.log }
+}
+
+pub(super) fn server_appearance(
+    world: World<'_>,
+    node: Node<'_>,
+    server: &Server,
+    lang: Lang,
+) -> NodeAppearance {
+    let (role, outline) = match server.role {
+        Role::Follower => (strings::FOLLOWER, Outline::Plain),
+        Role::Candidate => (strings::CANDIDATE, Outline::Tentative),
+        Role::PreCandidate => (strings::PRECANDIDATE, Outline::Tentative),
+        Role::Leader => (strings::LEADER, Outline::Thick),
+    };
+    let durable = node.durable().map_or(0, |stable| stable.log.last_index());
+    let remark = if is_non_member(world, node.id) {
+        strings::NOT_A_MEMBER.get(lang).to_owned()
+    } else {
+        status_text(server, lang)
+    };
+    NodeAppearance {
+        epoch: server.current_term,
+        epoch_label: term_label(server.current_term),
+        outline,
+        role: role.get(lang).to_owned(),
+        remark,
+        severity: Severity::Normal,
+        cells: cells(&server.log, server.commit_index.min(durable)),
+        log_indices: Some(visible_indexes(&server.log).collect()),
+        earlier_cells: hidden_entry_count(&server.log),
+        commit_bar: Some(server.commit_index as usize),
+        timer_arc: Some("election timeout"),
+        ..NodeAppearance::default()
+    }
+}
+
+/// Returns the voters according to the highest-term leader or, without a leader, the latest configuration on
+/// any server. Returns `None` if membership is fixed.
+pub(super) fn members(world: World<'_>) -> Option<MemberSet> {
+    let is_dynamic = |node: Node<'_>| node.params().is_some_and(Params::allows_membership_changes);
+    let servers = world.servers().filter(|node| is_dynamic(*node));
+    let states = servers.filter_map(|node| node.machine()?.as_server());
+    let latest = states.max_by_key(|server| {
+        let is_leader = server.role == Role::Leader;
+        (is_leader, if is_leader { server.current_term } else { server.config.index })
+    })?;
+    Some(latest.config.voters())
+}
+
+/// Returns whether no other live server counts `id` as a member. The server's own view is ignored, because it
+/// may never learn of its removal.
+fn is_non_member(world: World<'_>, id: NodeId) -> bool {
+    let others = world.servers().filter(|node| node.id != id);
+    let others = others.filter(|node| node.params().is_some_and(Params::allows_membership_changes));
+    let mut states = others.filter_map(|node| node.machine()?.as_server()).peekable();
+    states.peek().is_some() && states.all(|server| !server.config.voters().contains(id))
+}
+
+fn status_text(server: &Server, lang: Lang) -> String {
+    let voters = server.config.voters().len();
+    if server.blocked_commit_index().is_some() {
+        return strings::NEEDS_OWN_TERM.fill(lang, &[("t", &server.current_term.to_string())]);
+    }
+    match (server.role, server.voted_for, server.leader_id) {
+        (Role::Leader, ..) if server.commit_index > 0 => {
+            strings::COMMITS.fill(lang, &[("n", &server.commit_index.to_string())])
+        }
+        (Role::Leader | Role::Candidate | Role::PreCandidate, ..) => strings::VOTES
+            .fill(lang, &[("n", &server.votes_granted.len().to_string()), ("m", &voters.to_string())]),
+        (Role::Follower, _, Some(leader)) => strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]),
+        (Role::Follower, Some(voted), None) => strings::VOTED.fill(lang, &[("n", &voted.to_string())]),
+        (Role::Follower, None, None) => strings::NO_LEADER.get(lang).to_owned(),
+    }
+}
+
+fn term_label(term: u64) -> String {
+    if term == 0 { String::new() } else { format!("T{term}") }
+}
+
+fn hidden_entry_count(log: &Log) -> usize {
+    (log.last_index() as usize).saturating_sub(MAX_VISIBLE_CELLS).max(log.snapshot_index() as usize)
+}
+
+/// Returns the indexes of the displayed entries.
+fn visible_indexes(log: &Log) -> impl Iterator<Item = u64> {
+    hidden_entry_count(log) as u64 + 1..=log.last_index()
+}
+
+fn cells(log: &Log, commit_index: u64) -> Vec<LogCell> {
+    visible_indexes(log)
+        .filter_map(|index| Some((index, log.get(index)?)))
+        .map(|(index, entry)| LogCell {
+            label: format_op_short(&entry.op),
+            epoch: entry.term,
+            is_tentative: index > commit_index,
+        })
+        .collect()
+}
+
+pub(super) fn crashed_appearance(stable: &Stable) -> NodeAppearance {
+    NodeAppearance {
+        epoch: stable.current_term,
+        cells: cells(&stable.log, stable.log.last_index()),
+        log_indices: Some(visible_indexes(&stable.log).collect()),
+        earlier_cells: hidden_entry_count(&stable.log),
+        ..NodeAppearance::default()
+    }
+}
+
+pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
+    let request = client.call.map(|call| strings::command(&call.command, lang)).unwrap_or_default();
+    let is_retrying = client.call.is_some_and(|call| call.attempts > call.hints_followed + 1);
+    NodeAppearance {
+        role: strings::CLIENT.get(lang).to_owned(),
+        remark: if is_retrying { strings::RETRYING.fill(lang, &[("request", &request)]) } else { request },
+        severity: if is_retrying { Severity::Warn } else { Severity::Normal },
+        timer_arc: Some("client retry"),
+        ..NodeAppearance::default()
+    }
+}

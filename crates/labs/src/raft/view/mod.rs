@@ -1,0 +1,524 @@
+//! The Raft diagram: servers on a circle in the colour of their term, each with its role, votes and log.
+//!
+//! Where there is no space beside the servers, their logs form a table instead.
+
+mod appearance;
+mod fields;
+mod history;
+mod log;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
+use faultscope_framework::lab::diagram::{
+    Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
+use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+use serde_json::{Map, json};
+
+use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
+use self::fields::{state, state_with};
+use self::history::{LatestCommand, RaftHistory};
+use self::log::{LogLayout, entry_chip};
+use super::model::RaftModel;
+use super::strings::{self, command, format_op_short};
+use super::{Node, World, query};
+
+const MAX_DISC_DIAMETER: f64 = 92.0;
+const TITLE_HEIGHT: f64 = 18.0;
+const NOTE_HEIGHT: f64 = 15.0;
+const CLIENT_SIZE: (f64, f64) = (104.0, 74.0);
+
+impl LabView for RaftModel {
+    type History = RaftHistory;
+
+    const FORMATTERS: Formatters<Raft> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Raft> = state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| {
+        if epoch == 0 { String::new() } else { format!("T{epoch}") }
+    };
+
+    /// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting
+    /// it takes time in proportion to the run's length.
+    fn partial_state(&self, node: Node<'_>, key: &str) -> Map<String, serde_json::Value> {
+        let value = match (node.machine().and_then(Raft::as_server), key) {
+            (_, "log") => return state(node),
+            (Some(server), "role") => json!(server.role),
+            (Some(server), "term") => json!(durable_state(node, server).term),
+            _ => {
+                let mut state = state_with(node, |_| serde_json::Value::Null);
+                state.remove("log");
+                return state;
+            }
+        };
+        Map::from_iter([(key.to_owned(), value)])
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine() {
+            Some(Raft::Server(server)) => server_appearance(world, node, server, lang),
+            Some(Raft::Client(client)) => client_appearance(client, lang),
+            None => node.durable().map_or_else(NodeAppearance::default, crashed_appearance),
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
+        let view = FrameInputs { world, history, logs: LogLayout::new(world, history, diagram) };
+        let area = diagram.area();
+        let labels = CircleLabels::Beside((area.width * 0.25).clamp(142.0, 260.0));
+        let (slots, clients) = place(world, area, labels);
+        let has_panels = area.width >= 490.0
+            && slots.iter().all(|slot| slot.label.width >= 120.0 && slot.label.height >= 42.0);
+        if has_panels {
+            for (node, slot) in world.servers().zip(&slots) {
+                view.draw_with_panel(diagram, node, slot);
+            }
+            view.draw_clients(diagram, clients, &slots);
+            view.label_timer(diagram, &slots);
+        } else {
+            view.draw_with_table(diagram);
+        }
+        let members = appearance::members(world);
+        let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(*id));
+        for (one, other) in all_pairs(world.servers().map(|node| node.id).filter(is_voter)) {
+            diagram.link(one, other);
+        }
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
+        let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let carrying = |style: MessageStyle, label: String, term: u64| {
+            style.with_payload(Chip::new(label, Tint::Epoch(term)))
+        };
+        let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
+        match *message {
+            Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
+                carrying(named(), format!("{from}?"), term)
+            }
+            Message::RequestVoteReply { term, vote_granted: true } => {
+                carrying(localized(strings::VOTE), format!("{from} ✓"), term)
+            }
+            Message::PreVoteReply { term, vote_granted: true, .. } => {
+                carrying(localized(strings::PRE_VOTE), format!("{from} ✓"), term)
+            }
+            Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => {
+                localized(strings::VOTE_REFUSED)
+            }
+            Message::AppendEntries { ref entries, .. } if !entries.is_empty() => {
+                let mut chip = entries.last().map(entry_chip).unwrap_or_default();
+                if entries.len() > 1 {
+                    chip.label = format!("+{}", entries.len());
+                }
+                named().with_payload(chip)
+            }
+            Message::AppendEntries { term, leader_commit, .. }
+            | Message::Heartbeat { term, leader_commit, .. } => {
+                let is_news = recipient.is_some_and(|server| {
+                    (server.current_term, server.leader_id) != (term, Some(from))
+                        || server.commit_index < leader_commit
+                });
+                if is_news { localized(strings::HEARTBEAT) } else { MessageStyle::background() }
+            }
+            Message::AppendEntriesReply { term, success: true, match_index, .. }
+            | Message::InstallSnapshotReply { term, match_index } => {
+                match recipient.and_then(|server| server.match_index.get(&from)) {
+                    Some(&known) if known < match_index => {
+                        carrying(localized(strings::ACK), format!("#{match_index} ✓"), term)
+                    }
+                    _ => MessageStyle::background(),
+                }
+            }
+            Message::AppendEntriesReply { term, .. }
+                if recipient.is_none_or(|server| server.current_term >= term) =>
+            {
+                localized(strings::LOG_MISMATCH)
+            }
+            Message::AppendEntriesReply { term, .. } => {
+                carrying(localized(strings::REJECTED), format!("T{term}"), term)
+            }
+            Message::HeartbeatReply { .. } => MessageStyle::background(),
+            Message::InstallSnapshot { ref snapshot, .. } => {
+                carrying(named(), format!("≤{}", snapshot.last_included_index), 0)
+            }
+            Message::ClientRequest { ref op, .. } => {
+                carrying(localized(strings::REQUEST), format_op_short(op), 0)
+            }
+            Message::ClientReply { value: Some(Value::Read(Some(value))), .. } => {
+                carrying(localized(strings::RESPONSE), value.to_string(), 0)
+            }
+            Message::ClientReply { value: Some(value), .. } => {
+                MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
+            }
+            Message::ClientReply { leader_hint: Some(leader), .. } => {
+                MessageStyle::labeled(strings::REDIRECT.fill(lang, &[("leader", &leader.to_string())]))
+            }
+            Message::ClientReply { .. } => {
+                MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))
+            }
+            Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
+                carrying(named(), strings::message(message, false), 0)
+            }
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let leader = query::leader(world).map(|(id, _)| id);
+        let writer = world.clients().next().map(|node| node.id).or(leader);
+        let logs = world.servers().filter_map(|node| node.machine()?.as_server());
+        let value = logs.map(|server| server.log.last_index()).max().unwrap_or(0) % 99 + 1;
+        vec![
+            Control::crash(strings::CRASH_LEADER, &world, leader),
+            Control::partition(strings::PARTITION_NETWORK, &world, minority(world, leader)),
+            Control::heal(&world),
+            Control::command(strings::SEND_WRITE, &world, writer, &format!("write.x.{value}")),
+        ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        appearance::terms(world).max().unwrap_or(0)
+    }
+}
+
+/// Places the servers on a circle, and returns their slots and the area for the clients. That is the top left
+/// corner if the circle leaves it free, and otherwise a row above the circle.
+fn place(world: World<'_>, mut area: Rect, labels: CircleLabels) -> (Vec<CircleSlot>, Rect) {
+    let count = world.config().servers.len().min(world.servers().len());
+    let joined = world.servers().len() - count;
+    let circle = |area: Rect| {
+        let width = match labels {
+            CircleLabels::Beside(label_width) => area.width - 2.0 * label_width,
+            _ => area.width,
+        };
+        // A regular triangle is wider than it is tall.
+        let area = if count <= 3 { area.centered(area.width, width.max(300.0)) } else { area };
+        let diameter = (width.min(area.height) / 4.4).clamp(58.0, MAX_DISC_DIAMETER);
+        layout::circle_with_additions(area, (count, joined), diameter, labels)
+    };
+    let slots = circle(area);
+    let mut corner = Rect { height: area.height.min(CLIENT_SIZE.1), ..area };
+    for (index, slot) in slots.iter().enumerate() {
+        let used = slot.disc.union(slot.label);
+        if index == 0 {
+            corner.width = (used.x - area.x - 2.0).min(slot.disc.x - area.x - 0.12 * area.width);
+        } else if used.x < corner.right() {
+            corner.height = corner.height.min(used.y - area.y - 2.0);
+        }
+    }
+    let clients = world.clients().len() as f64;
+    if clients == 0.0 || (corner.height >= 26.0 && corner.width >= 36.0 * clients) {
+        return (slots, corner);
+    }
+    let row = area.take_top(if area.height < 400.0 { 28.0 } else { 50.0 });
+    (circle(area), Rect { width: row.width / 2.0, ..row })
+}
+
+/// The inputs to one frame.
+struct FrameInputs<'a> {
+    world: World<'a>,
+    history: &'a RaftHistory,
+    logs: LogLayout<'a>,
+}
+
+impl FrameInputs<'_> {
+    /// Draws a server with its role, votes and log beside it. If space is short, the log takes priority.
+    fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
+        let style = self.server_style(diagram, node, slot.disc);
+        diagram.node(node.id, slot.disc, &style);
+        let mut spare = slot.label.height - TITLE_HEIGHT - Chip::HEIGHT - 2.0;
+        let mut claim = |is_wanted: bool, min: f64, max: f64| {
+            let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };
+            spare -= height;
+            height
+        };
+        let (campaign, note) = (candidate_or_leader(node), self.note(diagram, node));
+        let note_height = claim(note.is_some(), NOTE_HEIGHT, NOTE_HEIGHT);
+        let tally_height = claim(campaign.is_some(), 16.0, 36.0);
+        let caption_height = claim(campaign.is_some(), 13.0, 14.0);
+        let mut panel = slot.label.inset(0.0, spare / 2.0);
+        draw_title(diagram, node.id, panel.take_top(TITLE_HEIGHT), &style, Anchor::Start);
+        let (tally, caption) = (panel.take_top(tally_height), panel.take_top(caption_height));
+        if let Some(server) = campaign.filter(|_| tally_height > 0.0) {
+            self.draw_votes(diagram, node.id, server, tally.inset(0.0, tally_height / 12.0), caption);
+        }
+        panel.take_top(2.0);
+        self.logs.draw(diagram, node, panel.take_top(Chip::HEIGHT));
+        if let Some((note, color)) = note {
+            diagram.widgets(node.id).text(panel.take_top(note_height), &note, font::BODY, color);
+        }
+    }
+
+    /// Draws the servers with one line each, and their logs as a table beside or below them.
+    fn draw_with_table(&self, diagram: &mut Diagram<'_>) {
+        let (mut area, count) = (diagram.area(), self.world.servers().len());
+        let mut table = match area.width >= 490.0 {
+            true => area.take_right(area.width * 0.36).inset(4.0, 0.0),
+            false => area.take_bottom((count as f64 * 26.0 + NOTE_HEIGHT).min(area.height * 0.33)),
+        };
+        area.take_bottom(4.0);
+        let (slots, clients) = place(self.world, area, CircleLabels::Stacked(TITLE_HEIGHT));
+        for (node, slot) in self.world.servers().zip(&slots) {
+            let disc = slot.disc.inset(1.0, 1.0);
+            let mut style = self.server_style(diagram, node, disc);
+            // Short titles stay clear of the messages. A leader shows its vote count instead of a tally.
+            if style.status_tint != Tint::Danger {
+                let votes = |server: &Server| {
+                    format!("{}/{} ✓", server.votes_granted.len(), server.config.voters().len())
+                };
+                style.status = leader(node).map(votes).unwrap_or_default();
+            }
+            diagram.node(node.id, disc, &style);
+            match candidate_or_leader(node).filter(|server| server.role != Role::Leader) {
+                Some(server) => {
+                    let tally = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
+                    self.draw_votes(diagram, node.id, server, tally, Rect::default());
+                }
+                None => draw_title(diagram, node.id, slot.label, &style, Anchor::Middle),
+            }
+        }
+        self.draw_clients(diagram, clients, &slots);
+        self.draw_notes(diagram, table.take_bottom(NOTE_HEIGHT), clients.height < 64.0);
+        // Two columns keep the rows tall enough for their labels.
+        let columns = if table.height < 15.0 * count as f64 { 2 } else { 1 };
+        let rows = layout::lanes(table, count.div_ceil(columns), Chip::HEIGHT, 2.0);
+        for (index, node) in self.world.servers().enumerate() {
+            let Some(row) = rows.get(index / columns) else { continue };
+            let mut row = row.column(index % columns, columns, 6.0);
+            let prefix = self.zone_prefix(node);
+            let heading = row.take_left(font::CAPTION.bold().width_of(&prefix) + 25.0);
+            diagram.widgets(None).text(
+                heading,
+                &format!("{prefix}{}", node.id),
+                font::CAPTION.bold(),
+                ColorToken::Ink,
+            );
+            self.logs.draw(diagram, node, row);
+        }
+    }
+
+    /// Draws one line of notes for the table layout, omitting those that do not fit. Violations come first,
+    /// then the status of leaders and candidates by descending term, then leases and requests. The clients'
+    /// requests are included only if `has_requests` is set.
+    fn draw_notes(&self, diagram: &mut Diagram<'_>, mut line: Rect, has_requests: bool) {
+        let notes = self.world.nodes().filter_map(|node| Some((node.id, self.note(diagram, node)?)));
+        let (mut facts, others): (Vec<_>, Vec<_>) =
+            notes.partition(|(_, (_, color))| *color == ColorToken::Danger);
+        let first_status = facts.len();
+        let mut terms = Vec::new();
+        for node in self.world.servers().filter(|node| !diagram.options.masked_nodes.contains(&node.id)) {
+            let Some(server) = candidate_or_leader(node) else { continue };
+            let rank = (server.role == Role::Leader, server.current_term);
+            let index = terms.partition_point(|other| *other >= rank);
+            terms.insert(index, rank);
+            let status = diagram.node_style(node.id, NodeShape::Disc).status;
+            facts.insert(first_status + index, (node.id, (status, ColorToken::InkSoft)));
+        }
+        facts.extend(others.into_iter().filter(|(id, _)| has_requests || !id.is_client()));
+        let mut widgets = diagram.widgets(None);
+        for (index, (id, (fact, color))) in facts.iter().filter(|(_, (fact, _))| !fact.is_empty()).enumerate()
+        {
+            let id = id.to_string();
+            let id_width = font::CAPTION.bold().width_of(&id) + 3.0;
+            if index == 0 || id_width + font::CAPTION.width_of(fact) <= line.width {
+                widgets.text(line.take_left(id_width), &id, font::CAPTION.bold(), ColorToken::Ink);
+                let used = widgets.text(line, fact, font::CAPTION, *color);
+                line.take_left(used + 6.0);
+            }
+        }
+    }
+
+    fn server_style(&self, diagram: &Diagram<'_>, node: Node<'_>, disc: Rect) -> NodeStyle {
+        let mut style = diagram.node_style(node.id, NodeShape::Disc);
+        let term = node.machine().and_then(Raft::as_server).map_or(0, |server| server.current_term);
+        let subtitle = strings::TERM.fill(diagram.lang(), &[("term", &term.to_string())]);
+        // The timer arc leaves 70% of the width for text. The default, such as `T12`, is shorter.
+        if diagram.options.height >= 400.0 && font::CAPTION.width_of(&subtitle) <= 0.7 * disc.width {
+            style.subtitle = subtitle;
+        }
+        if node.machine().is_none() {
+            let was_leader = self.history.roles.get(&node.id) == Some(&Role::Leader);
+            let role = if was_leader { strings::OLD_LEADER } else { strings::SERVER };
+            diagram.localize(role).clone_into(&mut style.name);
+        }
+        style.name.insert_str(0, &self.zone_prefix(node));
+        if self.other_leader_in_term(diagram, node).is_some() {
+            diagram.localize(strings::SPLIT_BRAIN).clone_into(&mut style.status);
+            style.status_tint = Tint::Danger;
+        }
+        style
+    }
+
+    /// Returns a server's zone, as in `z1 · `, or an empty string if there is only one zone.
+    fn zone_prefix(&self, node: Node<'_>) -> String {
+        let has_zones = self.world.servers().any(|server| server.zone > 0);
+        if has_zones { format!("z{} · ", node.zone + 1) } else { String::new() }
+    }
+
+    /// Returns another leader in the same term as the leader `node`.
+    fn other_leader_in_term(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<&Server> {
+        diagram.violation("election-safety")?;
+        let term = leader(node)?.current_term;
+        let others = self.world.servers().filter(|other| other.id != node.id);
+        others.filter_map(leader).find(|other| other.current_term == term)
+    }
+
+    /// Draws the votes that a server has won, with one tally for each configuration that must agree.
+    fn draw_votes(&self, diagram: &mut Diagram<'_>, id: NodeId, server: &Server, row: Rect, caption: Rect) {
+        let other_leader = self.world.node(id).and_then(|node| self.other_leader_in_term(diagram, node));
+        let vote = |voter: NodeId| {
+            let is_double = other_leader.is_some_and(|other| other.votes_granted.contains(&voter));
+            let state = if is_double { VoteState::No } else { VoteState::Yes };
+            Vote { label: voter.to_string(), state, tint: Tint::Epoch(server.current_term) }
+        };
+        let mut configs: Vec<MemberSet> = vec![server.config.outgoing, server.config.members];
+        configs.retain(|members| !members.is_empty());
+        let (label, is_hidden) = (diagram.localize(strings::MAJORITY), diagram.options.is_question_open);
+        let mut widgets = diagram.widgets(id);
+        for (index, members) in configs.iter().enumerate() {
+            // A server's own vote comes first.
+            let others = server.votes_granted.iter().copied().filter(|&voter| voter != id);
+            let voters = std::iter::once(id).chain(others).filter(|&voter| members.contains(voter));
+            let mut votes: Vec<Vote> = voters.map(vote).collect();
+            votes.resize(members.len() as usize, Vote::default());
+            let (rect, majority) = (row.column(index, configs.len(), 6.0), votes.len() / 2 + 1);
+            let width = widgets.tally(rect, &votes, if is_hidden { 0 } else { majority });
+            if configs.len() == 1 && !is_hidden {
+                let x = rect.x + width * majority as f64 / votes.len() as f64;
+                let center = Point::new(x, caption.center().y);
+                let bounds = Rect::from_center(center, 60.0, caption.height).moved_into(caption);
+                widgets.text(bounds, label, font::CAPTION.middle(), ColorToken::InkSoft);
+            }
+        }
+    }
+
+    /// Returns the text and colour of a node's annotation: a violation if any, otherwise its lease and request.
+    fn note(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<(String, ColorToken)> {
+        let lang = diagram.lang();
+        if let Some(commit) = self.logs.lost_commit(node) {
+            let entry = format_op_short(&commit.entry.op);
+            return Some((strings::LOST_COMMITTED.fill(lang, &[("entry", &entry)]), ColorToken::Danger));
+        }
+        let request = self.history.requests.get(&node.id).filter(|_| node.machine().is_some());
+        if let Some(request) = request.filter(|request| is_stale_read(diagram, node.id, request)) {
+            let text = strings::STALE.fill(lang, &[("result", &format_request(request, lang))]);
+            return Some((text, ColorToken::Danger));
+        }
+        // A server's own writes are already visible in its log.
+        let is_shown =
+            |request: &&LatestCommand| node.id.is_client() || matches!(request.command, Command::Read { .. });
+        let request = request.filter(is_shown).map(|request| format_request(request, lang));
+        let lease = leader(node).filter(|server| server.reads.lease_until_us > 0).map(|server| {
+            let now_us = node.clock.wall_us(diagram.now_us());
+            match server.reads.lease_until_us.saturating_sub(now_us).div_ceil(1_000) {
+                0 => strings::LEASE_EXPIRED.get(lang).to_owned(),
+                left_ms => strings::LEASE_LEFT.fill(lang, &[("ms", &left_ms.to_string())]),
+            }
+        });
+        let parts: Vec<String> = lease.into_iter().chain(request).collect();
+        (!parts.is_empty()).then(|| (parts.join(" · "), ColorToken::InkSoft))
+    }
+
+    /// Draws the clients in `corner` from the right, so that c1 is nearest to n1. If there is space lower down on
+    /// the left, c2 goes there, so that a partition can pass between the two.
+    fn draw_clients(&self, diagram: &mut Diagram<'_>, mut corner: Rect, slots: &[CircleSlot]) {
+        let count = self.world.clients().len();
+        let width = (corner.width / count.max(1) as f64).min(1.4 * CLIENT_SIZE.0);
+        corner = corner.take_left(width * count.max(2) as f64);
+        let candidates = [0.55, 0.52, 0.49].map(|y| Rect { y: diagram.area().at(0.0, y).y, width, ..corner });
+        let lower = candidates.into_iter().find(|rect| {
+            diagram.is_wide() && !slots.iter().any(|slot| slot.disc.union(slot.label).intersects(*rect))
+        });
+        for (index, node) in self.world.clients().enumerate() {
+            let mut style = diagram.node_style(node.id, NodeShape::Disc);
+            match self.note(diagram, node) {
+                Some((note, ColorToken::Danger)) => {
+                    (style.status, style.tint, style.status_tint) = (note, Tint::Danger, Tint::Danger);
+                }
+                Some((note, _)) if style.status_tint == Tint::Neutral => style.status = note,
+                _ => {}
+            }
+            if width < 70.0 {
+                style.name.clear();
+            }
+            let rect = lower.filter(|_| index == 1).unwrap_or_else(|| corner.take_right(width));
+            diagram.captioned_disc(node.id, rect, &style);
+        }
+    }
+
+    /// Labels the timer arc of the bottom left server, until the first entry is committed.
+    fn label_timer(&self, diagram: &mut Diagram<'_>, slots: &[CircleSlot]) {
+        let Some((node, slot)) = self.world.servers().zip(slots).nth(slots.len().div_ceil(2)) else { return };
+        let text = diagram.localize(strings::ELECTION_TIMEOUT);
+        let start = slot.disc.center().polar(slot.disc.width / 2.0, 0.37);
+        let label = Rect::new(start.x + 16.0, slot.disc.bottom() - 8.0, font::CAPTION.width_of(text), 14.0);
+        let has_timer = node.timers().any(|timer| node.timer_name(timer) == "election timeout");
+        if has_timer && self.history.commits().next().is_none() && diagram.is_free(label) {
+            let mut widgets = diagram.widgets(None);
+            widgets.pen().line(start, label.at(-0.03, 0.4), Style::stroke(ColorToken::Control, 1.0));
+            widgets.text(label, text, font::CAPTION, ColorToken::InkSoft);
+        }
+    }
+}
+
+/// Draws a server's role and status on one line. An urgent status replaces the role if both do not fit.
+fn draw_title(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, style: &NodeStyle, anchor: Anchor) {
+    let width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 4.0;
+    if style.status_tint == Tint::Danger && width > rect.width {
+        diagram.widgets(id).text(rect, &style.status, font::BODY.anchored(anchor), ColorToken::Danger);
+    } else {
+        diagram.caption(id, rect, style, anchor);
+    }
+}
+
+/// Returns the state of a server that is collecting votes or has won them.
+fn candidate_or_leader(node: Node<'_>) -> Option<&Server> {
+    node.machine()?.as_server().filter(|server| server.role != Role::Follower)
+}
+
+fn leader(node: Node<'_>) -> Option<&Server> {
+    node.machine()?.as_server().filter(|server| server.role == Role::Leader)
+}
+
+/// Returns whether `request` is the read that violated linearizability.
+fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> bool {
+    diagram.violation("linearizable").is_some_and(|(at_us, evidence)| {
+        let is_node = evidence.iter().any(|(key, value)| *key == "node" && *value == id.to_string());
+        is_node && request.replied_us == Some(at_us) && matches!(request.command, Command::Read { .. })
+    })
+}
+
+/// Formats a command, or its result once it has completed.
+fn format_request(request: &LatestCommand, lang: Lang) -> String {
+    match (request.command, request.reply) {
+        (Command::Read { key }, Some(Reply::Done(Value::Read(value)))) => {
+            let value = value.map_or_else(|| "–".to_owned(), |value| value.to_string());
+            strings::GOT.fill(lang, &[("key", &key_name(key)), ("value", &value)])
+        }
+        (command, Some(Reply::Done(_))) => format!("{} ✓", strings::command(&command, lang)),
+        (_, Some(reply)) => strings::reply(&reply, lang),
+        (command, None) => format!("{} …", strings::command(&command, lang)),
+    }
+}
+
+/// Returns the leader and its clockwise neighbours, as many as possible without forming a majority.
+fn minority(world: World<'_>, leader: Option<NodeId>) -> Vec<NodeId> {
+    let mut servers: Vec<NodeId> = world.servers().map(|node| node.id).collect();
+    let first = servers.iter().position(|&id| Some(id) == leader).unwrap_or(0);
+    servers.rotate_left(first);
+    servers.truncate(servers.len() / 2);
+    servers
+}

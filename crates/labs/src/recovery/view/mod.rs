@@ -1,0 +1,318 @@
+//! The diagram: clients above a row of branches with their balances, then the branches' timelines and the total.
+
+mod fields;
+mod history;
+#[cfg(test)]
+mod tests;
+mod timelines;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::recovery::{BankBranch, Message, OPENING_BALANCE, Order, RecoveryNode, Rule};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
+use faultscope_sim::Action;
+
+use self::history::Timelines;
+use super::model::RecoveryModel;
+use super::query::{self, phase, storage};
+use super::strings::{self, branch_letter, command, dollars};
+use super::{Node, World};
+
+/// The colour of money, which matches the coins.
+const MONEY: Tint = Tint::Epoch(2);
+/// The colour of checkpoints and of the messages that take them.
+const CHECKPOINT: Tint = Tint::owner(0);
+/// The smallest balance that fills the stack of coins, in dollars.
+const FULL_STACK: u32 = 160;
+/// The time for which a branch is marked after losing an acknowledged request, in microseconds.
+const VIOLATION_MARK_US: u64 = 200_000;
+
+impl LabView for RecoveryModel {
+    type History = Timelines;
+
+    const FORMATTERS: Formatters<RecoveryNode> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<RecoveryNode> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = epoch_label;
+
+    /// Returns a node's name. Clients are numbered if there are several.
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        match node.id.is_client() {
+            true if world.clients().len() == 1 => strings::CLIENT.get(lang).to_owned(),
+            true => strings::NUMBERED_CLIENT.fill(lang, &[("number", &node.id.number().to_string())]),
+            false => strings::BRANCH.fill(lang, &[("letter", &branch_letter(node.id))]),
+        }
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let epoch = storage(node).map_or(0, |saved| u64::from(saved.recovery_line));
+        let mut appearance = NodeAppearance {
+            epoch,
+            epoch_label: epoch_label(epoch),
+            remark_is_input: true,
+            ..NodeAppearance::default()
+        };
+        match node.machine() {
+            Some(RecoveryNode::Client(client)) if client.cash > 0 => {
+                appearance.remark = strings::AMOUNT_CASH.fill(lang, &[("amount", &dollars(client.cash))]);
+            }
+            Some(RecoveryNode::Client(client)) if !client.queue.is_empty() => {
+                appearance.remark = strings::WAITING.get(lang).to_owned();
+            }
+            Some(RecoveryNode::Branch(branch)) => {
+                appearance.role = dollars(branch.account.balance);
+                let (outline, remark) = match phase(node, branch) {
+                    "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),
+                    "silent" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
+                    _ => (Outline::Plain, ""),
+                };
+                (appearance.outline, appearance.remark) = (outline, remark.to_owned());
+            }
+            _ => {}
+        }
+        appearance
+    }
+
+    fn draw(&self, world: World<'_>, history: &Timelines, diagram: &mut Diagram<'_>) {
+        let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
+        let count = world.servers().len();
+        let mut area = diagram.area().centered(1_100.0, 580.0);
+        let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
+        let clients = area.take_top(if is_short { 24.0 } else { 34.0 });
+        area.take_top(if is_short { 20.0 } else { 42.0 });
+        let row = area.take_top(if is_short { 64.0 } else { (0.33 * area.height).clamp(96.0, 130.0) });
+        let row = row.centered(280.0 * count as f64, row.height);
+        area.take_top(if is_short { 4.0 } else { 12.0 });
+
+        for (index, node) in world.clients().enumerate() {
+            let mut cell = clients.centered(170.0 * world.clients().len() as f64, clients.height).column(
+                index,
+                world.clients().len(),
+                4.0,
+            );
+            let style =
+                NodeStyle { reserves_timer_arc: false, ..diagram.node_style(node.id, NodeShape::Disc) };
+            let has_caption = cell.width >= 100.0;
+            let disc = if has_caption { cell.take_left(cell.height) } else { cell };
+            diagram.node(
+                node.id,
+                disc,
+                &NodeStyle { icon: style.icon.filter(|_| has_caption), ..style.clone() },
+            );
+            if has_caption {
+                diagram.caption(node.id, cell.inset(4.0, 0.0), &style, Anchor::Start);
+            }
+        }
+        let gap = if is_wide { 0.36 } else { 0.16 } * row.width / count as f64;
+        let mut previous = None;
+        for (index, node) in world.servers().enumerate() {
+            draw_branch(diagram, row.column(index, count, gap), node, history);
+            if let Some(previous) = previous.replace(node.id) {
+                diagram.link(previous, node.id);
+            }
+        }
+        timelines::draw(diagram, area, world, history);
+        draw_total(diagram, footer, world);
+    }
+
+    /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let money = |amount| Chip::new(dollars(amount), MONEY);
+        match *message {
+            Message::Order { order: Order::Transfer { amount, .. }, .. } => {
+                labeled(strings::TRANSFER_REQUEST).with_payload(money(amount))
+            }
+            Message::Order { order: Order::Withdraw { amount, .. }, .. } => {
+                labeled(strings::WITHDRAW_REQUEST).with_payload(money(amount))
+            }
+            Message::Answer { is_done, .. } => {
+                labeled(if is_done { strings::DONE } else { strings::REJECTED })
+            }
+            Message::Money { amount, .. } => MessageStyle::default().with_payload(money(amount)),
+            Message::Received { .. } => MessageStyle::background(),
+            Message::TakeCheckpoint { .. } => labeled(strings::TAKE_CHECKPOINT),
+            Message::Marker { .. } => {
+                MessageStyle::default().with_payload(Chip::new(strings::MARKER.get(lang), CHECKPOINT))
+            }
+            Message::Taken { .. } => labeled(strings::CHECKPOINT_TAKEN),
+            Message::MakePermanent { .. } => labeled(strings::MAKE_PERMANENT),
+            Message::Discard { .. } => labeled(strings::DISCARD),
+            Message::RolledBack { .. } => labeled(strings::ROLLED_BACK),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_free = |node: &Node<'_>| matches!(node.machine(), Some(RecoveryNode::Client(client)) if client.queue.is_empty());
+        let client = world.clients().find(is_free).or_else(|| world.clients().next()).map(|node| node.id);
+        let balance = |node: &Node<'_>| query::branch(*node).map_or(0, |branch| branch.account.balance);
+        let from =
+            world.servers().min_by_key(|node| u32::MAX - balance(node)).map_or(1, |node| node.id.number());
+        let transfer =
+            format!("transfer.n{from}.n{}.20", usize::from(from) % world.servers().len().max(1) + 1);
+        // A sender with unsaved transfers is the branch whose crash, or checkpoint, affects the others.
+        let sender = world.servers().find(|&node| query::has_unsaved_transfer(node));
+        let running = sender.or_else(|| world.servers().find(|&node| query::branch(node).is_some()));
+        let checkpoint = sender.into_iter().chain(world.servers()).find_map(|node| {
+            let index = node.timers().position(|timer| node.timer_name(timer) == "checkpoint")?;
+            Some(Action::Fire { node: node.id, index: u32::try_from(index).ok()? })
+        });
+        vec![
+            Control::command(strings::CONTROL_TRANSFER, &world, client, &transfer),
+            Control::button(strings::CONTROL_CHECKPOINT, checkpoint),
+            Control::crash(strings::CONTROL_CRASH, &world, running.map(|node| node.id)),
+            Control::heal(&world),
+        ]
+    }
+
+    /// Returns the number of the newest permanent checkpoint.
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        world.servers().filter_map(storage).map(|saved| u64::from(saved.recovery_line)).max().unwrap_or(0)
+    }
+}
+
+fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &Timelines) {
+    let lang = diagram.lang();
+    let log = storage(node).map_or(&[][..], |saved| &saved.log);
+    let mut style = diagram.node_style(node.id, NodeShape::Bank);
+    let orphaned: u32 = history
+        .transfers
+        .iter()
+        .filter(|mark| mark.to == node.id && mark.is_orphan())
+        .map(|mark| mark.amount)
+        .sum();
+    if orphaned > 0 {
+        let amount =
+            if rect.height >= 90.0 || rect.width >= 130.0 { dollars(orphaned) } else { String::new() };
+        strings::ORPHAN.fill(lang, &[("amount", &amount)]).trim_end().clone_into(&mut style.status);
+        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+    } else if has_just_lost_request(diagram, node) {
+        style.status = strings::REQUEST_LOST.get(lang).to_owned();
+        (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
+    } else if style.status.is_empty() && rect.height >= 90.0 {
+        style.status = if log.is_empty() { strings::IN_MEMORY } else { strings::LOG }.get(lang).to_owned();
+    }
+    if font::BODY.width_of(&style.status) > rect.width - 4.0 {
+        style.status.clear();
+    }
+    // A low branch has its status beside its name.
+    let header_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0;
+    if rect.width < 80.0 || (style.tint == Tint::Danger && rect.height < 90.0 && rect.width < header_width) {
+        style.name = branch_letter(node.id);
+    }
+    let mut inside = diagram.node(node.id, rect, &style);
+    let mut widgets = diagram.widgets(node.id);
+
+    let log_row = match log.len() {
+        0 => inside.take_bottom(0.0),
+        _ if inside.height < 36.0 => {
+            inside.take_right(if inside.width >= 70.0 { inside.width - 32.0 } else { 0.0 })
+        }
+        _ => inside.take_bottom(17.0),
+    };
+    let entries: Vec<Chip> =
+        log.iter().map(|event| Chip::new(query::format_event(event), CHECKPOINT)).collect();
+    widgets.chips(log_row, &entries);
+
+    let Some(balance) = query::branch(node).map(|branch| branch.account.balance) else {
+        widgets.first_fitting(
+            inside,
+            &[strings::MEMORY_LOST.get(lang), "?"],
+            font::BODY.middle(),
+            ColorToken::InkSoft,
+        );
+        return;
+    };
+    if inside.width >= 80.0 && inside.height >= 36.0 {
+        let stack = inside.take_left(0.36 * inside.width).centered(40.0, inside.height);
+        widgets.coins(stack, balance.into(), 0, FULL_STACK.max(balance).into());
+    }
+    widgets.value(inside, &dollars(balance), 28.0, Anchor::Middle, ColorToken::Ink);
+}
+
+/// Returns whether this branch recently caused the `answers-kept` violation by undoing an acknowledged request.
+fn has_just_lost_request(diagram: &Diagram<'_>, node: Node<'_>) -> bool {
+    diagram.violation("answers-kept").is_some_and(|(at_us, evidence)| {
+        diagram.now_us() < at_us + VIOLATION_MARK_US && evidence.contains(&("node", node.id.to_string()))
+    })
+}
+
+/// Draws the sum of the balances, the money in flight and the cash withdrawn. It is unknown while a branch is
+/// down, and may be wrong until a rollback has reached every branch.
+fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let lang = diagram.lang();
+    let branches: Vec<_> = world.servers().filter_map(|node| Some((node.id, query::branch(node)?))).collect();
+    let term = |node| query::branch(node).map_or("?".to_owned(), |branch| dollars(branch.account.balance));
+    let terms = world.servers().map(term).collect::<Vec<_>>().join(" + ");
+    let sum_of =
+        |amount: &dyn Fn(&BankBranch) -> u32| branches.iter().map(|(_, branch)| amount(branch)).sum::<u32>();
+    let in_flight: u32 = branches
+        .iter()
+        .flat_map(|&(from, sender)| {
+            branches.iter().map(move |&(to, receiver)| {
+                sender.account.link(to).sent.saturating_sub(receiver.account.link(from).received)
+            })
+        })
+        .sum();
+    let cash_held = |node: Node<'_>| match node.machine() {
+        Some(RecoveryNode::Client(client)) => client.cash,
+        _ => node.durable().map_or(0, |stable| stable.cash),
+    };
+    // Cash is debited before the client has it, and a client keeps it even if the debit is rolled back.
+    let (debited, held) = (sum_of(&|branch| branch.account.paid_out), world.clients().map(cash_held).sum());
+    let cash = debited.max(held);
+    let mut rest = String::new();
+    for (text, amount) in [(strings::AMOUNT_IN_FLIGHT, in_flight), (strings::AMOUNT_CASH, cash)] {
+        if amount > 0 {
+            rest = format!("{rest} + {}", text.fill(lang, &[("amount", &dollars(amount))]));
+        }
+    }
+    let balances = sum_of(&|branch| branch.account.balance);
+    let (sum, expected) = (balances + in_flight + cash, OPENING_BALANCE * world.servers().len() as u32);
+    let is_recovering = world.params().is_some_and(|params| params.is_enabled(Rule::UndoOrphans))
+        && branches.iter().any(|(_, branch)| !branch.saved.unacked_rollbacks.is_empty());
+    let fill =
+        |text: LocalizedText| text.fill(lang, &[("sum", &dollars(sum)), ("expected", &dollars(expected))]);
+    let is_known = branches.len() == world.servers().len();
+    let (total, icon, ink) = match sum == expected {
+        _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
+        true => (dollars(sum), Some((Icon::Tick, ColorToken::Ok)), ColorToken::Ink),
+        false if is_recovering && held <= debited => (fill(strings::ROLLING_BACK), None, ColorToken::Warn),
+        false => (fill(strings::WRONG_TOTAL), Some((Icon::Cross, ColorToken::Danger)), ColorToken::Danger),
+    };
+    let choices = [
+        format!("{terms}{rest} = {total}"),
+        if rest.is_empty() || !is_known {
+            total.clone()
+        } else {
+            format!("{}{rest} = {total}", dollars(balances))
+        },
+        total,
+    ]
+    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
+    let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
+    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+    let mut widgets = diagram.widgets(None);
+    let mark = row.take_right(21.0);
+    widgets.text(row, text, font, ink);
+    if let Some((icon, color)) = icon {
+        widgets.icon(mark, icon, color);
+    }
+}
+
+/// Formats a checkpoint number, such as `C3`.
+fn epoch_label(epoch: u64) -> String {
+    if epoch == 0 { String::new() } else { format!("C{epoch}") }
+}

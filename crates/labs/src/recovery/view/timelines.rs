@@ -1,0 +1,218 @@
+//! One timeline per branch, with its checkpoints, the transfers between branches and the recovery line.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
+use faultscope_protocol::recovery::{Account, CheckpointMethod};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+
+use super::history::{CHECKPOINT_WIDTH, CheckpointMark, CheckpointState, FaultMark, Timelines, TransferMark};
+use super::{CHECKPOINT, MONEY};
+use crate::recovery::strings::{self, branch_letter, dollars};
+use crate::recovery::{World, query};
+
+/// The space after the newest event, in positions.
+const LOOKAHEAD: u64 = 16;
+
+/// The mapping from branches and positions to the picture.
+#[derive(Clone, Copy)]
+struct TimelineAxes {
+    rect: Rect,
+    branches: usize,
+    /// The position at the left edge.
+    first: u64,
+    /// Pixels per position.
+    scale: f64,
+}
+
+impl TimelineAxes {
+    fn lane(self, branch: NodeId) -> Rect {
+        self.rect.row(usize::from(branch.number().saturating_sub(1)), self.branches, 0.0)
+    }
+
+    /// Returns the point of an event, clamped to the left edge.
+    fn at(self, branch: NodeId, position: u64) -> Point {
+        Point::new(
+            self.rect.x + self.scale * position.saturating_sub(self.first) as f64,
+            self.lane(branch).center().y,
+        )
+    }
+}
+
+pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, history: &Timelines) {
+    let lang = diagram.lang();
+    let names = rect.take_left(if diagram.is_wide() { 68.0 } else { 16.0 });
+    let caption = rect.take_top(14.0);
+    let end = history.end() + LOOKAHEAD;
+    // A short history is scaled to fit; a longer one scrolls.
+    let scale = (rect.width / end as f64).clamp(0.66, 2.4).max((rect.width / 640.0).min(1.5));
+    let axes = TimelineAxes {
+        rect,
+        branches: world.servers().len(),
+        first: end.saturating_sub((rect.width / scale).ceil() as u64),
+        scale,
+    };
+    let line = recovery_line(world, history);
+
+    let label = |id: NodeId| match diagram.custom_name(id) {
+        Some(name) => (name.to_owned(), id.to_string()),
+        None => (strings::BRANCH.fill(lang, &[("letter", &branch_letter(id))]), branch_letter(id)),
+    };
+    let labels: Vec<_> = world.servers().map(|node| label(node.id)).collect();
+    let mut widgets = diagram.widgets(None);
+    for (node, (name, letter)) in world.servers().zip(labels) {
+        let lane = axes.lane(node.id);
+        widgets.first_fitting(
+            Rect { x: names.x, width: names.width - 2.0, ..lane },
+            &[&name, &letter],
+            font::BODY.bold(),
+            ColorToken::Ink,
+        );
+        widgets.pen().line(lane.at(0.0, 0.5), lane.at(1.0, 0.5), Style::stroke(ColorToken::Control, 1.0));
+    }
+    for fault in &history.faults {
+        if let FaultMark::Rollback { branch, from, to } = *fault
+            && from > axes.first
+        {
+            let (start, end) = (axes.at(branch, to), axes.at(branch, from));
+            widgets.pen().line(start, end, Style::stroke(ColorToken::DangerFill, 8.0));
+            widgets.arrow(end, Point::new((end.x - 14.0).max(rect.x), end.y), ColorToken::Danger);
+        }
+    }
+    if let Some(line) = &line {
+        let mut points: Vec<Point> =
+            line.positions.iter().map(|&(branch, position)| axes.at(branch, position)).collect();
+        let (top_x, bottom_x) =
+            (points.first().map_or(rect.x, |at| at.x), points.last().map_or(rect.x, |at| at.x));
+        points.insert(0, Point::new(top_x, caption.y));
+        points.push(Point::new(bottom_x, rect.bottom()));
+        let (text, style, color) = match line.is_consistent {
+            true => (strings::RECOVERY_LINE, Style::stroke(ColorToken::Ink, 2.0), ColorToken::Ink),
+            false => (
+                strings::INCONSISTENT_CUT,
+                Style::stroke(ColorToken::Danger, 2.0).dashed(6.0, 4.0),
+                ColorToken::Danger,
+            ),
+        };
+        widgets.pen().polyline(&points, false, style.rounded());
+        let (text, font) = (text.get(lang), font::CAPTION.bold());
+        let width = font.width_of(text);
+        let (x, font) = if top_x + width + 5.0 <= rect.right() {
+            (top_x + 5.0, font)
+        } else {
+            (top_x - 5.0 - width, font.end())
+        };
+        widgets.text(Rect { x, width, ..caption }, text, font, color);
+    }
+
+    let mut covered = Vec::new();
+    let transfers = || {
+        history.transfers.iter().filter(|mark| {
+            mark.received.is_none_or(|at| at > axes.first)
+                && (mark.is_sent || mark.sent > axes.first || mark.is_orphan())
+        })
+    };
+    let arrows: Vec<_> =
+        transfers().map(|mark| (mark, draw_transfer(&mut widgets, axes, mark, end))).collect();
+    for mark in history.checkpoints.iter().filter(|mark| mark.position >= axes.first + CHECKPOINT_WIDTH / 3) {
+        covered.push(draw_checkpoint(&mut widgets, axes, mark));
+    }
+    for fault in &history.faults {
+        if let FaultMark::Crash { branch, position } = *fault
+            && position > axes.first + 8
+        {
+            widgets.badge(axes.at(branch, position), Icon::Cross, ColorToken::Danger);
+            covered.push(Rect::from_center(axes.at(branch, position), 18.0, 18.0));
+        }
+    }
+    // Newer transfers take precedence for the space that labels need.
+    for (mark, (at, color)) in arrows.into_iter().rev() {
+        let label = dollars(mark.amount);
+        let bounds = Rect::new(at.x + 4.0, at.y - 6.5, font::CAPTION.width_of(&label), 13.0);
+        if rect.contains_rect(bounds) && !covered.iter().any(|other: &Rect| other.intersects(bounds)) {
+            widgets.pen().rect(bounds.inset(1.0, 1.0), 2.0, Style::fill(ColorToken::Sheet).faded(0.85));
+            widgets.text(bounds, &label, font::CAPTION, color);
+            covered.push(bounds);
+        }
+    }
+}
+
+/// Draws a transfer's arrow, and returns where to label it and in which colour.
+fn draw_transfer(
+    widgets: &mut WidgetPainter<'_>,
+    axes: TimelineAxes,
+    mark: &TransferMark,
+    end: u64,
+) -> (Point, ColorToken) {
+    let from = axes.at(mark.from, mark.sent);
+    let mut to = axes.at(mark.to, mark.received.unwrap_or(end - LOOKAHEAD / 2));
+    let (color, width) = match mark.is_sent {
+        _ if mark.is_orphan() => (ColorToken::Danger, 2.5),
+        true => (MONEY.stroke(), 1.5),
+        false => (ColorToken::Quiet, 1.0),
+    };
+    let mut style = Style::stroke(color, width);
+    if !mark.is_received {
+        style = style.dashed(3.0, 3.0);
+    }
+    if mark.received.is_none() {
+        to = from.lerp(to, 0.7);
+    }
+    widgets.pen().line(from, to.towards(from, 5.0), style).arrowhead(from, to, 8.0, 7.0, Style::fill(color));
+    // The label goes halfway to the next timeline, where no checkpoint can be.
+    let fraction = (axes.lane(mark.from).height / 2.0 / (to.y - from.y).abs().max(1.0)).min(1.0);
+    (from.lerp(to, fraction), color)
+}
+
+/// Draws a checkpoint and returns its bounds.
+fn draw_checkpoint(widgets: &mut WidgetPainter<'_>, axes: TimelineAxes, mark: &CheckpointMark) -> Rect {
+    let state = match mark.state {
+        CheckpointState::Tentative => ChipState::Pending,
+        CheckpointState::Permanent => ChipState::Stored,
+        CheckpointState::Superseded | CheckpointState::Discarded => ChipState::Absent,
+        CheckpointState::RolledBack => ChipState::Lost,
+    };
+    let mut label = dollars(mark.balance);
+    let mut width = (axes.scale * (CHECKPOINT_WIDTH - 8) as f64).min(52.0);
+    if mark.channel_state > 0 {
+        label = format!("{label}+{}", mark.channel_state);
+        width = (font::BODY.width_of(&label) + 2.0).min(axes.scale * CHECKPOINT_WIDTH as f64);
+    }
+    if font::CAPTION.width_of(&label) > width {
+        label.remove(0);
+    }
+    let height = (axes.lane(mark.branch).height - 3.0).min(22.0);
+    let rect = Rect::from_center(axes.at(mark.branch, mark.position), width, height);
+    widgets.chip(rect, &Chip::new(label, CHECKPOINT).with_state(state));
+    rect
+}
+
+/// The checkpoints that the branches would restore.
+struct RecoveryLine {
+    positions: Vec<(NodeId, u64)>,
+    is_consistent: bool,
+}
+
+/// Returns the line through the last permanent checkpoints, or `None` under message logging, which recovers
+/// the current state.
+fn recovery_line(world: World<'_>, history: &Timelines) -> Option<RecoveryLine> {
+    let params = world.params().filter(|params| params.method != CheckpointMethod::Log)?;
+    // A coordinated checkpoint is permanent everywhere once the first branch has made it so.
+    let shared = world.servers().filter_map(query::storage).map(|saved| saved.recovery_line).max();
+    let mut positions = Vec::new();
+    let mut accounts: Vec<(NodeId, &Account)> = Vec::new();
+    for node in world.servers() {
+        let saved = query::storage(node)?;
+        let number = shared.filter(|_| params.is_coordinated()).unwrap_or(saved.recovery_line);
+        let checkpoint = saved.checkpoints.iter().rfind(|checkpoint| checkpoint.number <= number)?;
+        let mark = history
+            .checkpoints
+            .iter()
+            .rfind(|mark| mark.branch == node.id && mark.number == checkpoint.number);
+        positions.push((node.id, mark.map_or(0, |mark| mark.position)));
+        accounts.push((node.id, &checkpoint.account));
+    }
+    let is_consistent = accounts.iter().all(|(from, sender)| {
+        accounts.iter().all(|(to, receiver)| receiver.link(*from).received <= sender.link(*to).sent)
+    });
+    Some(RecoveryLine { positions, is_consistent })
+}

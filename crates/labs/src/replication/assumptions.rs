@@ -1,0 +1,58 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::ReplicationModel;
+use super::strings::{self, setting};
+
+/// Safety depends only on durable disks, not on the network or clocks.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::ONE_MANAGER],
+};
+
+const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
+    SettingConstraint {
+        description: strings::OVERLAP,
+        holds: |settings| {
+            let standbys = settings.number(setting::STANDBYS);
+            let confirmed =
+                settings.number(setting::WAIT_FOR).min(settings.number(setting::NAMED)).min(standbys);
+            confirmed + settings.number(setting::ASK).min(standbys) > standbys
+        },
+    },
+    SettingConstraint {
+        description: strings::ON_DISK,
+        holds: |settings| settings.choice(setting::CONFIRM) != setting::Confirm::Written,
+    },
+    SettingConstraint {
+        description: strings::TIMING,
+        holds: |settings| {
+            settings.number(setting::DETECT_US) > settings.number(setting::PING_US) + settings.round_trip_us()
+        },
+    },
+    SettingConstraint {
+        description: strings::STREAMED,
+        holds: |settings| settings.choice(setting::COPYING) == setting::Copying::Stream,
+    },
+];
+
+impl LabAssumptions for ReplicationModel {
+    /// Allows time for a failover and for clients to find the new primary.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let failover_us = settings.number(setting::DETECT_US) + settings.number(setting::CLIENT_RETRY_US) * 5;
+        (failover_us + settings.number(setting::RESEND_US) * 5)
+            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    }
+
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        match correctness {
+            Correctness::Correct => SETTING_CONSTRAINTS,
+            Correctness::Naive { .. } => &[],
+        }
+    }
+}

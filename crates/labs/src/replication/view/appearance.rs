@@ -1,0 +1,94 @@
+//! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
+
+use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::replication::{Client, Log, Manager, Server};
+
+use crate::replication::query::{self, flushed_lsn};
+use crate::replication::strings::{self, format_epoch};
+use crate::replication::{Node, World};
+
+/// Renders the tail of a log and the epoch colour.
+pub(super) fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
+    let mut newest: Vec<(u64, LogCell)> = (log.iter().rev().take(MAX_VISIBLE_CELLS))
+        .map(|(lsn, record)| {
+            let label = strings::record_label(record);
+            (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
+        })
+        .collect();
+    newest.reverse();
+    let (lsns, cells): (Vec<u64>, Vec<LogCell>) = newest.into_iter().unzip();
+    NodeAppearance {
+        epoch: epoch.into(),
+        epoch_label: format_epoch(epoch),
+        earlier_cells: lsns.first().map_or(0, |first| *first as usize - 1),
+        log_indices: Some(lsns),
+        cells,
+        ..NodeAppearance::default()
+    }
+}
+
+pub(super) fn server_appearance(
+    world: World<'_>,
+    node: Node<'_>,
+    server: &Server,
+    lang: Lang,
+) -> NodeAppearance {
+    let (outline, role) = match (&server.leading, server.primary) {
+        (Some(_), _) => (Outline::Thick, strings::PRIMARY),
+        (None, None) => (Outline::Tentative, strings::STANDBY),
+        (None, Some(_)) => (Outline::Plain, strings::STANDBY),
+    };
+    let is_blocked = server.leading.as_ref().is_some_and(|leading| {
+        let availability = query::standby_availability(world, node);
+        !leading.is_degraded
+            && !leading.waiting.is_empty()
+            && availability.is_some_and(|(needed, up)| up < needed)
+    });
+    let is_replaced = || query::primary(world).is_some_and(|primary| primary.id != node.id);
+    let warning = match &server.leading {
+        _ if server.has_given_up => Some((strings::STOPPED, Severity::Danger)),
+        Some(_) if is_blocked => Some((strings::BLOCKED, Severity::Warn)),
+        Some(_) if is_replaced() => Some((strings::REPLACED, Severity::Danger)),
+        Some(leading) if leading.is_degraded => Some((strings::DEGRADED, Severity::Warn)),
+        None if server.primary.is_none() => Some((strings::AWAITING_PRIMARY, Severity::Warn)),
+        _ => None,
+    };
+    let (remark, severity) = match warning {
+        Some((text, severity)) => (text.get(lang).to_owned(), severity),
+        None => (strings::POSITION.fill(lang, &[("lsn", &server.log.end().to_string())]), Severity::Normal),
+    };
+    NodeAppearance {
+        outline,
+        role: role.get(lang).to_owned(),
+        remark,
+        severity,
+        commit_bar: Some(query::applied_lsn(node, server) as usize),
+        is_blocked,
+        ..log_appearance(&server.log, server.epoch, flushed_lsn(node))
+    }
+}
+
+pub(super) fn manager_appearance(manager: &Manager, lang: Lang) -> NodeAppearance {
+    let (remark, severity) = match manager.primary {
+        Some(primary) => {
+            (strings::PRIMARY_IS.fill(lang, &[("primary", &primary.to_string())]), Severity::Normal)
+        }
+        None => (strings::FAILING_OVER.get(lang).to_owned(), Severity::Warn),
+    };
+    NodeAppearance {
+        epoch: manager.epoch.into(),
+        epoch_label: format_epoch(manager.epoch),
+        role: strings::MANAGER.get(lang).to_owned(),
+        remark,
+        severity,
+        ..NodeAppearance::default()
+    }
+}
+
+pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
+    let pending = client.call.and_then(|call| call.write).map(|write| (strings::WRITING, write));
+    let latest = pending.or(client.last.map(|last| (strings::WROTE, last.write)));
+    let remark = latest.map_or_else(String::new, |(text, write)| format!("{} {write}", text.get(lang)));
+    NodeAppearance { role: strings::CLIENT.get(lang).to_owned(), remark, ..NodeAppearance::default() }
+}

@@ -1,0 +1,89 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::MAX_VISIBLE_CELLS;
+use faultscope_framework::lab::merge_fields;
+use faultscope_protocol::replication::{Client, Log, MANAGER, Manager, Replication, Server, Stable};
+use serde_json::{Map, Value, json};
+
+use crate::replication::Node;
+use crate::replication::query::{applied_lsn, as_server, flushed_lsn};
+use crate::replication::strings::record_label;
+
+/// Returns a node's state as JSON, or its durable state if it is down.
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let value = match node.machine() {
+        Some(Replication::Server(server)) => server_state(node, server),
+        Some(Replication::Manager(manager)) => manager_state(manager),
+        Some(Replication::Client(client)) => client_state(client),
+        None => node.durable().map_or_else(|| json!({}), disk_state),
+    };
+    // A node that has not booted yet has only a role.
+    merge_fields([json!({ "role": role_name(node) }), value])
+}
+
+fn role_name(node: Node<'_>) -> &'static str {
+    match as_server(node) {
+        _ if node.id.is_client() => "client",
+        _ if node.role() == MANAGER => "manager",
+        Some(server) if server.leading.is_some() => "primary",
+        Some(server) if server.primary.is_none() => "fenced",
+        _ => "standby",
+    }
+}
+
+fn server_state(node: Node<'_>, server: &Server) -> Value {
+    let standbys = server.leading.as_ref().map(|leading| {
+        let entries =
+            leading.standbys.iter().map(|(standby, progress)| (standby.to_string(), json!(progress)));
+        entries.collect::<Map<_, _>>()
+    });
+    let waiting = server
+        .leading
+        .as_ref()
+        .map_or(Vec::new(), |leading| leading.waiting.iter().map(|(_, row)| row.write).collect());
+    json!({
+        "epoch": server.epoch,
+        "primary": server.primary,
+        "end": server.log.end(),
+        "flushed": flushed_lsn(node),
+        "applied": applied_lsn(node, server),
+        "unapplied": server.log.end() - applied_lsn(node, server),
+        "log": log_tail(&server.log),
+        "standbys": standbys,
+        "waiting": waiting,
+        "degraded": server.leading.as_ref().is_some_and(|leading| leading.is_degraded),
+        "gave_up": server.has_given_up,
+    })
+}
+
+/// Returns the labels of the newest records, oldest first.
+fn log_tail(log: &Log) -> Vec<String> {
+    let mut names: Vec<String> =
+        log.iter().rev().take(MAX_VISIBLE_CELLS).map(|(_, record)| record_label(record)).collect();
+    names.reverse();
+    names
+}
+
+fn manager_state(manager: &Manager) -> Value {
+    json!({
+        "epoch": manager.epoch,
+        "primary": manager.primary,
+        "confirmed": manager.is_confirmed,
+        "answers": manager.positions.iter().map(|(server, _)| *server).collect::<Vec<NodeId>>(),
+    })
+}
+
+fn client_state(client: &Client) -> Value {
+    json!({
+        "writes": client.call.and_then(|call| call.write),
+        "asks": client.call.map(|call| call.server),
+        "last": client.last.map(|last| last.write),
+        "by": client.last.map(|last| last.by),
+        "queue": client.queue.len() as u64,
+    })
+}
+
+fn disk_state(disk: &Stable) -> Value {
+    json!({ "epoch": disk.epoch, "primary": disk.primary, "end": disk.log.end(), "log": log_tail(&disk.log) })
+}

@@ -1,0 +1,83 @@
+//! The history that the diagram needs: which writes were acknowledged, and which of those were lost.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_protocol::replication::{AckedWrite, Log, Record, Replication, Write};
+use faultscope_sim::History;
+
+use crate::replication::{Step, World, query};
+
+/// The number of acknowledged writes that are checked against a new primary's log.
+const MAX_ACKNOWLEDGED: usize = 256;
+/// The number of lost writes that are kept.
+const MAX_LOST: usize = 64;
+
+/// Recent acknowledgements and promotions.
+#[derive(Clone, Default)]
+pub(in crate::replication) struct ReplicationHistory {
+    /// The writes that clients saw acknowledged, oldest first, with their LSNs on the acknowledging server.
+    pub(super) acknowledged: Vec<(u64, Write)>,
+    /// The acknowledged writes that a later primary lacked, oldest first.
+    pub(in crate::replication) lost: Vec<Write>,
+    /// The epoch and id of the most recently promoted primary, even if it is now down.
+    pub(super) primary: Option<(u32, NodeId)>,
+    /// The epoch and first LSN of each server's last period as primary.
+    promotions: VecMap<NodeId, (u32, u64)>,
+    /// Each client's last acknowledged write.
+    last_writes: VecMap<NodeId, Write>,
+}
+
+impl ReplicationHistory {
+    /// Returns the LSN of the newest acknowledged write in `log`, or 0 if there is none.
+    pub(super) fn acknowledged_end(&self, log: &Log) -> u64 {
+        let is_lost =
+            |(_, record): &(u64, Record)| record.write.is_some_and(|write| self.lost.contains(&write));
+        let kept = self.acknowledged.iter().rfind(|&&(lsn, write)| has_write_at(log, lsn, write));
+        let lost = log.iter().rev().take(MAX_LOST).find(is_lost);
+        kept.map_or(0, |(lsn, _)| *lsn).max(lost.map_or(0, |(lsn, _)| lsn))
+    }
+
+    /// Moves each write in `acknowledged[first..]` that the primary lacks to `lost`.
+    fn find_losses(&mut self, world: World<'_>, first: usize) {
+        let Some(log) = self.primary.and_then(|(_, id)| query::stored_log(world.node(id)?)) else { return };
+        let is_lost =
+            |&mut (lsn, write): &mut (u64, Write)| !has_write_at(log, lsn, write) && !log.contains(write);
+        self.lost.extend(self.acknowledged.extract_if(first.., is_lost).map(|(_, write)| write));
+        self.lost.drain(..self.lost.len().saturating_sub(MAX_LOST));
+    }
+}
+
+fn has_write_at(log: &Log, lsn: u64, write: Write) -> bool {
+    log.get(lsn).is_some_and(|record| record.write == Some(write))
+}
+
+impl History<Replication> for ReplicationHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        match node.machine() {
+            Some(Replication::Client(client)) => {
+                let Some(AckedWrite { write, by }) = client.last else { return };
+                if self.last_writes.insert(node.id, write) == Some(write) {
+                    return;
+                }
+                let log = world.node(by).and_then(query::stored_log);
+                let entry = log.and_then(|log| log.iter().rfind(|(_, record)| record.write == Some(write)));
+                if self.acknowledged.len() == MAX_ACKNOWLEDGED {
+                    self.acknowledged.remove(0);
+                }
+                self.acknowledged.push((entry.map_or(0, |(lsn, _)| lsn), write));
+                self.find_losses(world, self.acknowledged.len() - 1);
+            }
+            Some(Replication::Server(server)) => {
+                let Some(leading) = &server.leading else { return };
+                let promotion = (server.epoch, leading.epoch_start_lsn);
+                let is_new = self.promotions.insert(node.id, promotion) != Some(promotion);
+                if is_new && self.primary.is_none_or(|(epoch, _)| epoch <= server.epoch) {
+                    self.primary = Some((server.epoch, node.id));
+                    self.find_losses(world, 0);
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,449 @@
+//! The diagram: one lane per server with its log, aligned by position, beside the clients and the manager.
+//!
+//! Colour is the epoch in which a record was written. An amber band covers the acknowledged writes that no
+//! standby has, and those that a failover has lost are red.
+
+mod appearance;
+mod fields;
+pub(super) mod history;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{
+    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, font, layout,
+};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+use faultscope_sim::Status;
+
+use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
+use self::history::ReplicationHistory;
+use super::model::ReplicationModel;
+use super::strings::{self, command, command_name};
+use super::{Node, World, query};
+
+/// The width from which clients are drawn beside the servers, in pixels.
+const MIN_FLOW_WIDTH: f64 = 490.0;
+/// The height of a row of labels, in pixels.
+const LABEL_HEIGHT: f64 = 16.0;
+
+impl LabView for ReplicationModel {
+    type History = ReplicationHistory;
+
+    const FORMATTERS: Formatters<Replication> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Replication> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| strings::format_epoch(epoch as u32);
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        // Primary and standby are roles that change, so they cannot be names.
+        let name = match node.role() {
+            _ if node.id.is_client() => strings::CLIENT,
+            MANAGER => strings::MANAGER,
+            _ => strings::SERVER,
+        };
+        name.get(lang).to_owned()
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine() {
+            Some(Replication::Server(server)) => server_appearance(world, node, server, lang),
+            Some(Replication::Manager(manager)) => manager_appearance(manager, lang),
+            Some(Replication::Client(client)) => client_appearance(client, lang),
+            None => node.durable().map_or_else(NodeAppearance::default, |disk| {
+                let bar = Some(disk.log.end() as usize);
+                NodeAppearance { commit_bar: bar, ..log_appearance(&disk.log, disk.epoch, disk.log.end()) }
+            }),
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>) {
+        let mut area = diagram.area();
+        let clients = world.clients().len();
+        let (manager_rect, client_rects): (Rect, Vec<Rect>);
+        if area.width >= MIN_FLOW_WIDTH {
+            let mut column = area.take_left((0.19 * area.width).clamp(116.0, 150.0));
+            area.take_left((0.25 * area.width - 84.0).clamp(20.0, 100.0));
+            manager_rect = column.take_bottom(if diagram.is_short() { 60.0 } else { 78.0 });
+            column.take_bottom(20.0);
+            client_rects = layout::lanes(column, clients, 88.0, 24.0);
+        } else {
+            let row = area.take_top(if diagram.is_short() { 58.0 } else { 84.0 });
+            area.take_top(if diagram.is_short() { 4.0 } else { 14.0 });
+            manager_rect = row.column(clients, clients + 1, 10.0);
+            client_rects = (0..clients).map(|index| row.column(index, clients + 1, 10.0)).collect();
+        }
+        for (node, rect) in world.clients().zip(client_rects) {
+            draw_client(world, node, history, diagram, rect);
+        }
+        for node in world.servers().filter(|node| node.role() == MANAGER) {
+            draw_manager(node, diagram, manager_rect);
+        }
+        draw_servers(world, history, diagram, area);
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+        let with_write = |text, write| labeled(text).with_payload(write_chip(world, write));
+        match message {
+            Message::Write { write } => with_write(strings::WRITE, Some(*write)),
+            Message::Written { is_local: true, .. } => labeled(strings::CANCELLED),
+            Message::Written { .. } => labeled(strings::ACK),
+            Message::Cancel { write } => with_write(strings::CANCEL, Some(*write)),
+            Message::Read { .. } => labeled(strings::READ),
+            Message::Row { write, .. } => with_write(strings::READ, *write),
+            Message::Replicate { records, .. } | Message::Copy { records, .. } if !records.is_empty() => {
+                let text = if matches!(message, Message::Copy { .. }) {
+                    strings::SNAPSHOT
+                } else {
+                    strings::REPLICATE
+                };
+                let epoch = records.last().map_or(0, |record| record.epoch);
+                labeled(text)
+                    .with_payload(Chip::new(strings::format_batch(records), Tint::Epoch(epoch.into())))
+            }
+            Message::Ack { flushed, applied, .. } if flushed > applied => {
+                MessageStyle::labeled(strings::FLUSHED_TO.fill(lang, &[("lsn", &flushed.to_string())]))
+            }
+            Message::Ask { .. } => labeled(strings::ASK_POSITION),
+            Message::At { last, .. } => {
+                MessageStyle::labeled(strings::POSITION.fill(lang, &[("lsn", &last.lsn.to_string())]))
+            }
+            Message::Promote { .. } => labeled(strings::PROMOTE),
+            _ => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let primary = query::primary(world).map(|node| node.id);
+        let client = world.clients().next().map(|node| node.id);
+        // The first client stays with the primary, so that its writes show the partition's effect.
+        let side = primary.map_or_else(Vec::new, |primary| [primary].into_iter().chain(client).collect());
+        vec![
+            Control::command(strings::WRITE_BUTTON, &world, client, command_name::WRITE),
+            Control::crash(strings::CRASH_PRIMARY, &world, primary),
+            Control::partition(strings::PARTITION_PRIMARY, &world, side),
+            Control::heal(&world),
+        ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let epoch = |node: Node<'_>| query::epoch_of(node).or_else(|| Some(node.durable()?.epoch));
+        let running = world.servers().filter(|node| node.status != Status::Absent);
+        running.filter_map(epoch).max().map_or(0, u64::from)
+    }
+}
+
+/// The state and layout parameters that all server lanes share.
+struct LaneContext<'a> {
+    history: &'a ReplicationHistory,
+    /// The most recently promoted primary and its log.
+    primary: Option<(NodeId, &'a Log)>,
+    window: StripWindow,
+    /// The width of the logs, in pixels.
+    width: f64,
+}
+
+fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>, mut area: Rect) {
+    let servers: Vec<Node<'_>> = world.servers().filter(|node| node.role() == SERVER).collect();
+    let banner = area.take_top(24.0);
+    let node_width = (0.2 * area.width).clamp(96.0, 108.0);
+    let gap = (area.height / servers.len().max(1) as f64 - 92.0).clamp(6.0, 60.0);
+    let rows = layout::lanes(area, servers.len(), 100.0, gap);
+    let mut track = area;
+    // Messages that bypass a server run between the servers and their logs.
+    let gutter = if diagram.is_wide() { 44.0 } else { 10.0 };
+    track.take_left(node_width + gutter);
+    let end = servers.iter().filter_map(|&node| query::stored_log(node)).map(Log::end).max().unwrap_or(0);
+    let digits = end.to_string().len() as f64;
+    let cell_width = (track.width / 11.0).clamp(30.0, 46.0).max(7.0 * digits + 11.0);
+    let lanes = LaneContext {
+        history,
+        primary: history.primary.and_then(|(_, id)| Some((id, query::stored_log(world.node(id)?)?))),
+        window: StripWindow::newest(1..end.saturating_add(2), track.width, cell_width),
+        width: track.width,
+    };
+    let bottom = rows.last().map_or(area.bottom(), |row| row.bottom());
+    let top = rows.first().map_or(area.y, |row| row.y);
+    let banner = Rect { y: top - banner.height, ..banner };
+    draw_exposure(&servers, &lanes, diagram, banner, Rect { y: top, height: bottom - top, ..track });
+    for (&node, mut row) in servers.iter().zip(rows) {
+        draw_server(node, diagram, row.take_left(node_width));
+        draw_log(node, &lanes, diagram, row);
+    }
+}
+
+/// Draws the band over acknowledged writes that no standby has, and a caption for those or for lost writes.
+fn draw_exposure(
+    servers: &[Node<'_>],
+    lanes: &LaneContext<'_>,
+    diagram: &mut Diagram<'_>,
+    mut banner: Rect,
+    track: Rect,
+) {
+    let Some((primary, log)) = lanes.primary else { return };
+    let standbys =
+        servers.iter().filter(|node| node.id != primary).filter_map(|&node| query::stored_log(node));
+    let replicated = standbys.map(|other| common_prefix_end(log, other)).max().unwrap_or(0);
+    let acknowledged = lanes.history.acknowledged_end(log);
+    let lang = diagram.lang();
+    let at_risk = if diagram.options.is_question_open { strings::AT_RISK_SHORT } else { strings::AT_RISK };
+    let mut widgets = diagram.widgets(None).behind();
+    if acknowledged > replicated {
+        let [x, right] =
+            [replicated, acknowledged].map(|lsn| lanes.window.edge_x(track, lsn.saturating_add(1)));
+        widgets.pen().rect(Rect { x, width: right - x, ..track }, 4.0, Style::fill(ColorToken::WarnFill));
+    }
+    banner.take_bottom(4.0);
+    let lost = &lanes.history.lost;
+    if !lost.is_empty() {
+        const SHOWN: usize = 3;
+        for write in lost.iter().rev().take(SHOWN) {
+            let chip = Chip::new(write.to_string(), Tint::Neutral).with_state(ChipState::Lost);
+            banner.take_right(6.0);
+            widgets.chip(banner.take_right(chip.width()), &chip);
+        }
+        banner.take_right(6.0);
+        let caption = format!("{}{}", strings::LOST.get(lang), if lost.len() > SHOWN { " …" } else { "" });
+        widgets.text(banner, &caption, font::TITLE.end(), ColorToken::Danger);
+    } else if acknowledged > replicated {
+        let choices = [at_risk.get(lang), strings::AT_RISK_SHORT.get(lang)];
+        widgets.first_fitting(banner, &choices, font::BODY.bold().end(), ColorToken::Warn);
+    }
+}
+
+/// Returns the last LSN at which two logs agree. Records with the same epoch and LSN are identical.
+fn common_prefix_end(ours: &Log, theirs: &Log) -> u64 {
+    let mut lsn = ours.end().min(theirs.end());
+    while lsn > 0 && ours.get(lsn) != theirs.get(lsn) {
+        lsn -= 1;
+    }
+    lsn
+}
+
+fn draw_server(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let server = query::as_server(node);
+    let is_primary = match server {
+        Some(server) => server.leading.is_some(),
+        None => node.durable().is_some_and(|disk| disk.primary.unwrap_or(NodeId::server(1)) == node.id),
+    };
+    let name = diagram.localize(if is_primary { strings::PRIMARY } else { strings::STANDBY }).to_owned();
+    let status = server.map_or_else(String::new, |server| epoch_text(server.epoch, diagram.lang()));
+    let style = diagram.node_style(node.id, NodeShape::Cylinder);
+    let style = NodeStyle { name, status: String::new(), status_tint: Tint::Neutral, ..style };
+    if rect.height >= 90.0 {
+        diagram.node(node.id, rect, &NodeStyle { status, ..style });
+    } else {
+        // A short node is drawn as a box, which has room for the epoch only below its name.
+        let mut rect = rect.centered(rect.width, 46.0);
+        diagram.node(node.id, rect, &style);
+        rect.take_top(if rect.height >= 42.0 { 24.0 } else { rect.height });
+        diagram.widgets(node.id).text(rect.inset(4.0, 2.0), &status, font::BODY, ColorToken::InkSoft);
+    }
+    if let Some(primary) = server.and_then(|server| server.primary).filter(|&primary| primary != node.id) {
+        diagram.link(primary, node.id);
+    }
+}
+
+fn epoch_text(epoch: u32, lang: Lang) -> String {
+    strings::EPOCH.fill(lang, &[("epoch", &epoch.to_string())])
+}
+
+/// Draws a server's log, its applied or acknowledged position above it, and its lag or a warning below it.
+fn draw_log(node: Node<'_>, lanes: &LaneContext<'_>, diagram: &mut Diagram<'_>, row: Rect) {
+    let Some(log) = query::stored_log(node) else { return };
+    let (lang, window, server) = (diagram.lang(), lanes.window, query::as_server(node));
+    let style = diagram.node_style(node.id, NodeShape::Cylinder);
+    // A warning would answer the lessons' questions about what this server does next.
+    let has_warning = style.status_tint != Tint::Neutral && !diagram.options.is_question_open;
+    let mut strip = row.centered(row.width, 38.0 + 2.0 * LABEL_HEIGHT + 8.0);
+    let above = strip.take_top(if strip.height >= 52.0 { LABEL_HEIGHT } else { 0.0 });
+    strip = strip.take_right(lanes.width);
+    let mut below =
+        strip.take_bottom(if strip.height >= 36.0 { (strip.height - 20.0).min(22.0) } else { 0.0 });
+    let mut widgets = diagram.widgets(node.id);
+    let flushed = query::flushed_lsn(node);
+    widgets.strip(strip, window, &|lsn| {
+        let record = log.get(lsn)?;
+        let chip = Chip::new(strings::record_label(record), Tint::Epoch(record.epoch.into()));
+        let is_lost = record.write.is_some_and(|write| lanes.history.lost.contains(&write));
+        Some(if is_lost { chip.with_state(ChipState::Lost) } else { chip.pending_if(lsn > flushed) })
+    });
+    if let Some(record) = log.get(log.end()).filter(|_| log.end() < window.first) {
+        let text = strings::ENDS_AT.fill(lang, &[("record", &strings::record_label(record))]);
+        widgets.text(strip.inset(8.0, 0.0), &text, font::BODY, ColorToken::InkSoft);
+    }
+    let Some(server) = server else { return };
+    let (lsn, label) = position_label(node, server, lanes.history, lang);
+    if lsn > 0 || (log.end() > 0 && server.leading.is_none()) {
+        let x = window.edge_x(strip, lsn.saturating_add(1));
+        widgets.marker(
+            Rect { y: strip.y - above.height / 2.0, height: strip.height + above.height / 2.0, ..strip },
+            x,
+            ColorToken::Ink,
+        );
+        let (mut left, mut right) = (above, above);
+        let (left, right) = (left.take_left(x - above.x - 4.0), right.take_right(above.right() - x - 5.0));
+        if lsn == 0 {
+            widgets.text(right, &label, font::CAPTION, ColorToken::InkSoft);
+        } else if widgets.first_fitting(
+            left.inset(1.0, 0.0),
+            &[&label],
+            font::CAPTION.end(),
+            ColorToken::InkSoft,
+        ) == 0.0
+        {
+            widgets.text(right, &format!("← {label}"), font::CAPTION, ColorToken::InkSoft);
+        }
+    }
+    if has_warning {
+        below.take_top(2.0);
+        widgets.text(below, &style.status, font::BODY.bold(), style.status_tint.text());
+    } else if let Some((_, primary)) =
+        lanes.primary.filter(|_| server.leading.is_none() && below.height > 0.0)
+    {
+        let common = common_prefix_end(primary, log);
+        let [x, right] = [common, primary.end()].map(|lsn| window.edge_x(strip, lsn.saturating_add(1)));
+        if primary.end() > common {
+            let bracket = Rect { x, width: right - x, ..below.take_top(7.0_f64.min(below.height - 13.0)) };
+            let corners: [Point; 4] =
+                [(0.0, 0.4), (0.0, 1.0), (1.0, 1.0), (1.0, 0.4)].map(|(x, y)| bracket.at(x, y));
+            widgets.pen().polyline(&corners, false, Style::stroke(ColorToken::InkSoft, 1.0));
+            let text = strings::BEHIND.fill(lang, &[("count", &(primary.end() - common).to_string())]);
+            let width = font::BODY.bold().width_of(&text).min(below.width);
+            let label = Rect { x: bracket.center().x - width / 2.0, width, ..below }.moved_into(below);
+            widgets.text(label, &text, font::CAPTION.bold().middle(), ColorToken::Ink);
+        }
+    }
+}
+
+/// Returns the LSN and label of a log's position marker: the last acknowledged write on a primary, or the
+/// last applied record on a standby.
+fn position_label(
+    node: Node<'_>,
+    server: &Server,
+    history: &ReplicationHistory,
+    lang: Lang,
+) -> (u64, String) {
+    if server.leading.is_some() {
+        return (history.acknowledged_end(&server.log), strings::ACKNOWLEDGED.get(lang).to_owned());
+    }
+    let applied = query::applied_lsn(node, server);
+    let backlog = server.log.end().saturating_sub(applied);
+    let text = match (applied, backlog) {
+        (0, _) => strings::NOTHING_APPLIED,
+        (_, 0 | 1) => strings::APPLIED,
+        _ => strings::APPLIED_BACKLOG,
+    };
+    (applied, text.fill(lang, &[("count", &backlog.to_string())]))
+}
+
+fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let style = diagram.node_style(node.id, NodeShape::Box);
+    let (status, color) = (style.status.clone(), style.status_tint.text());
+    let mut inside =
+        diagram.node(node.id, rect, &NodeStyle { icon: Some(Icon::Eye), status: String::new(), ..style });
+    let Some(Replication::Manager(manager)) = node.machine() else { return };
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
+    let mut widgets = diagram.widgets(node.id);
+    // The bar fills while the primary is silent.
+    let timer = node.timers().find(|timer| node.timer_name(timer) == "detection timeout");
+    let silence = timer.map_or(0.0, |timer| {
+        now_us.saturating_sub(timer.set_us) as f64 / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64
+    });
+    widgets.bar(
+        inside.take_bottom(4.0),
+        silence,
+        0.0,
+        if silence > 0.5 { Tint::Warn } else { Tint::Neutral },
+    );
+    let line = inside.take_top(16.0);
+    let has_epoch = widgets.text(
+        inside.take_top(16.0),
+        &epoch_text(manager.epoch, lang),
+        font::BODY,
+        ColorToken::InkSoft,
+    ) > 0.0;
+    let epoch = strings::format_epoch(manager.epoch);
+    let choices = match manager.primary.filter(|_| !has_epoch && !status.is_empty()) {
+        Some(primary) => [format!("{status}, {epoch}"), format!("{primary}, {epoch}")],
+        None => Default::default(),
+    };
+    if widgets.first_fitting(line, &choices.each_ref().map(String::as_str), font::CAPTION, color) == 0.0 {
+        widgets.text(line, &status, font::BODY, color);
+    }
+}
+
+/// Draws a client with its latest write and the result of its latest read.
+fn draw_client(
+    world: World<'_>,
+    node: Node<'_>,
+    history: &ReplicationHistory,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+) {
+    let style = NodeStyle { status: String::new(), ..diagram.node_style(node.id, NodeShape::Box) };
+    let mut inside = diagram.node(node.id, rect, &style);
+    let Some(Replication::Client(client)) = node.machine() else { return };
+    diagram
+        .link(node.id, client.call.map(|call| call.server).or(client.primary).unwrap_or(NodeId::server(1)));
+    let lang = diagram.lang();
+    let mut widgets = diagram.widgets(node.id);
+    let mut rows: Vec<_> =
+        [write_row(world, client, history), read_row(world, client)].into_iter().flatten().collect();
+    if inside.height < 42.0 && rows.len() > 1 {
+        rows.remove(0);
+    }
+    for (caption, chip) in rows {
+        let mut row = inside.take_top(24.0).inset(0.0, 2.0);
+        let color = if chip.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
+        widgets.chip(row.take_right(chip.width()), &chip);
+        // The chip's outline shows the state if the caption does not fit.
+        widgets.first_fitting(row, &[caption.get(lang)], font::CAPTION, color);
+    }
+}
+
+fn write_row(
+    world: World<'_>,
+    client: &Client,
+    history: &ReplicationHistory,
+) -> Option<(LocalizedText, Chip)> {
+    if let Some(write) = client.call.and_then(|call| call.write) {
+        return Some((strings::WRITING, write_chip(world, Some(write)).pending_if(true)));
+    }
+    if let Some(write) = client.cancelled {
+        return Some((strings::CANCELLED, write_chip(world, Some(write)).with_state(ChipState::Absent)));
+    }
+    let write = client.last?.write;
+    let state = if history.lost.contains(&write) { ChipState::Lost } else { ChipState::Stored };
+    Some((strings::WROTE, write_chip(world, Some(write)).with_state(state)))
+}
+
+fn read_row(world: World<'_>, client: &Client) -> Option<(LocalizedText, Chip)> {
+    let (_, found) = client.last_read?;
+    Some(match found < client.last.map(|last| last.write) {
+        true => (strings::STALE_READ, write_chip(world, found).with_state(ChipState::Lost)),
+        false => (strings::READ, write_chip(world, found)),
+    })
+}
+
+/// Returns a write's chip, in the colour of its record if a server has recently appended it.
+fn write_chip(world: World<'_>, write: Option<Write>) -> Chip {
+    const SEARCHED_RECORDS: usize = 16;
+    let Some(write) = write else { return Chip::new("–", Tint::Neutral) };
+    let logs = world.servers().filter_map(query::stored_log);
+    let records = logs.flat_map(|log| log.iter().rev().take(SEARCHED_RECORDS));
+    let epoch =
+        records.filter(|(_, record)| record.write == Some(write)).map(|(_, record)| record.epoch).max();
+    Chip::new(write.to_string(), Tint::Epoch(epoch.unwrap_or(0).into()))
+}

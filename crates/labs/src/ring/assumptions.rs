@@ -1,0 +1,36 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, CommandConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::RingModel;
+use super::strings::{self, command_name, setting};
+
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::DISKS_KEEP, strings::FEW_REMOVED, strings::STEWARD_RETURNS],
+};
+
+impl LabAssumptions for RingModel {
+    /// Allows time for the scheduled changes, which are not faults, and for migration at one batch per round
+    /// trip. The largest share is assumed to be twice the mean.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let copies = settings.number(setting::KEYS) * settings.number(setting::REPLICATION_FACTOR);
+        let batches =
+            2 * copies / (settings.number(setting::NODES) * settings.number(setting::BATCH_KEYS)) + 1;
+        let changes_us =
+            settings.number(setting::JOIN_AFTER_US).max(settings.number(setting::LEAVE_AFTER_US));
+        changes_us + batches * settings.round_trip_us()
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        &[CommandConstraint {
+            command: command_name::REMOVE,
+            description: strings::REMOVALS_BELOW_REPLICAS,
+            holds: |settings, uses| (uses.len() as u64) < settings.number(setting::REPLICATION_FACTOR),
+        }]
+    }
+}

@@ -1,0 +1,198 @@
+//! Experiments that check the known formulas for consistent hashing: load balance, lookup cost and key
+//! movement.
+
+pub(super) mod cli_tool;
+mod proxies;
+
+use faultscope_framework::lab::experiment::{
+    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
+use faultscope_sim::KeyedRandom;
+use strings::{experiment, setting};
+
+mod strings {
+    include!(concat!(env!("OUT_DIR"), "/ring/experiments.rs"));
+}
+
+pub(super) use proxies::{CONFIGURATION, NUMBERED_KEYS, PRODUCTS};
+
+/// The variation in ring shares, by number of virtual nodes.
+pub(super) static BALANCE: Experiment =
+    experiment::RING_BALANCE.build(400, || vec![nodes_setting(10)], balance_series);
+
+const VIRTUAL_NODES: [u32; 7] = [1, 2, 5, 10, 40, 100, 200];
+
+fn nodes_setting(default: u64) -> Setting {
+    setting::NODES.number(2..=100, default)
+}
+
+fn balance_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let nodes = settings.number(setting::NODES);
+    let series = |virtual_nodes: u32| {
+        let (n, v) = (nodes as f64, f64::from(virtual_nodes));
+        let reference =
+            ReferenceValue { value: ((n - 1.0) / (n * v + 1.0)).sqrt(), source: strings::FORMULA };
+        TrialSeries {
+            name: format!("v = {virtual_nodes}"),
+            measure: SampleUnit::Fraction,
+            statistics: vec![ReportedStatistic {
+                statistic: Statistic::RootMean,
+                reference: Some(reference),
+            }],
+            trial: Box::new(move |seed| share_variance(seed, nodes, virtual_nodes)),
+        }
+    };
+    Ok(VIRTUAL_NODES.into_iter().map(series).collect())
+}
+
+fn share_variance(seed: u64, nodes: u64, virtual_nodes: u32) -> TrialSample {
+    let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
+    let Some(shares) = Placement::new(scheme, node_names(seed, nodes)).shares_ppb() else {
+        return TrialSample::Discarded;
+    };
+    let mean_share = 1e9 / nodes as f64;
+    let square = |share: &u64| (*share as f64 / mean_share - 1.0) * (*share as f64 / mean_share - 1.0);
+    TrialSample::Value(shares.iter().map(square).sum::<f64>() / nodes as f64)
+}
+
+fn node_names(seed: u64, nodes: u64) -> impl Iterator<Item = String> {
+    (1..=nodes).map(move |node| format!("{seed:x}-{node}"))
+}
+
+/// The number of comparisons per lookup.
+pub(super) static LOOKUP: Experiment =
+    experiment::RING_LOOKUP.build(200, || vec![nodes_setting(16)], lookup_series);
+
+fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let nodes = settings.number(setting::NODES);
+    let series = |virtual_nodes: u32| {
+        let points = nodes * u64::from(virtual_nodes);
+        // A binary search plus one final comparison.
+        let reference = ReferenceValue {
+            value: f64::from(points.next_power_of_two().ilog2() + 1),
+            source: strings::FORMULA,
+        };
+        let scheme = PlacementScheme { virtual_nodes, ..PlacementScheme::new(Algorithm::Ring) };
+        let placement = Placement::new(scheme, node_names(0, nodes));
+        TrialSeries {
+            name: format!("nv = {points}"),
+            measure: SampleUnit::Count,
+            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
+            trial: Box::new(move |seed| {
+                let key = KeyedRandom::new(seed, "key", 0, 0).in_range(&(0..u64::MAX));
+                TrialSample::Value(f64::from(placement.search(key).1))
+            }),
+        }
+    };
+    Ok([1, 4, 16, 64, 256].map(series).into())
+}
+
+/// The fraction of keys that move when a node joins.
+pub(super) static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
+    300,
+    || vec![nodes_setting(8), setting::KEYS.number(10..=100_000, 1_008)],
+    movement_series,
+);
+
+fn movement_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
+    let (nodes, keys) = (settings.number(setting::NODES), settings.number(setting::KEYS));
+    let series = |algorithm: Algorithm| {
+        let value = expected_moved_fraction(algorithm, nodes, keys);
+        let reference = ReferenceValue { value, source: strings::FORMULA };
+        TrialSeries {
+            name: algorithm.name().to_owned(),
+            measure: SampleUnit::Fraction,
+            statistics: vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(reference) }],
+            trial: Box::new(move |seed| moved_fraction(seed, algorithm, nodes, keys)),
+        }
+    };
+    // Bounded loads have no formula, and the other omitted algorithms behave like the ring on a join.
+    let is_included = |it: &Algorithm| *it == Algorithm::Ring || !it.has_virtual_nodes();
+    let all = Algorithm::ALL.into_iter().filter(is_included);
+    Ok(all.map(series).collect())
+}
+
+/// Returns the expected fraction of keys that move when a node joins.
+fn expected_moved_fraction(algorithm: Algorithm, nodes: u64, keys: u64) -> f64 {
+    let numbers = match algorithm {
+        // A 64-bit hash is effectively uniform.
+        Algorithm::ModN => return nodes as f64 / (nodes + 1) as f64,
+        Algorithm::Mod360 => 0..keys,
+        Algorithm::OffByRing => 1..128_001,
+        _ => return 1.0 / (nodes + 1) as f64,
+    };
+    let all = numbers.end - numbers.start;
+    numbers.filter(|number| number % nodes != number % (nodes + 1)).count() as f64 / all as f64
+}
+
+fn moved_fraction(seed: u64, algorithm: Algorithm, nodes: u64, keys: u64) -> TrialSample {
+    let keys: Vec<String> = (0..keys).map(|key| format!("{seed:x}/{key}")).collect();
+    let build_placement = |nodes| Placement::new(PlacementScheme::new(algorithm), node_names(seed, nodes));
+    let before = build_placement(nodes);
+    let after = before.rebalance_to(build_placement(nodes + 1));
+    let before = before.place(keys.iter().map(String::as_str));
+    let after = after.place(keys.iter().map(String::as_str));
+    TrialSample::Value(moved(&before, &after).len() as f64 / keys.len() as f64)
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_framework::lab::schema::SettingValue;
+
+    use super::*;
+
+    /// Returns the mean and standard error over the first `trials` seeds.
+    fn mean_and_error(series: &TrialSeries, trials: u64) -> (f64, f64) {
+        let samples: Vec<f64> = (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
+        let count = samples.len() as f64;
+        let mean = samples.iter().sum::<f64>() / count;
+        let squares: f64 = samples.iter().map(|sample| (sample - mean) * (sample - mean)).sum();
+        (mean, (squares / (count * (count - 1.0))).sqrt())
+    }
+
+    fn reference_value(series: &TrialSeries) -> f64 {
+        series.statistics[0].reference.expect("the series should have a reference value").value
+    }
+
+    #[test]
+    fn formulas_hold_at_arbitrary_settings() {
+        for (nodes, keys) in [(2, 10), (3, 100), (8, 700), (13, 77), (40, 333)] {
+            let mut settings = Settings::defaults(&(MOVEMENT.settings)());
+            settings.set(setting::NODES.key, SettingValue::Number(nodes));
+            settings.set(setting::KEYS.key, SettingValue::Number(keys));
+            for series in movement_series(&settings).unwrap() {
+                let (mean, error) = mean_and_error(&series, 60);
+                let deviation = (mean - reference_value(&series)).abs();
+                assert!(
+                    deviation <= 4.5 * error + 1e-9,
+                    "{} {nodes} {keys}: {mean} {}",
+                    series.name,
+                    reference_value(&series)
+                );
+            }
+            for series in lookup_series(&settings).unwrap() {
+                let (mean, _) = mean_and_error(&series, 20);
+                assert_eq!(
+                    (mean, series.name.is_empty()),
+                    (reference_value(&series), false),
+                    "{}",
+                    series.name
+                );
+            }
+            // The reference is a root mean square, whereas each sample is a square.
+            for series in balance_series(&settings).unwrap().into_iter().take(4) {
+                let (mean, error) = mean_and_error(&series, 200);
+                let deviation = (mean - reference_value(&series) * reference_value(&series)).abs();
+                assert!(
+                    deviation <= 4.5 * error,
+                    "{} {nodes}: {mean} {}",
+                    series.name,
+                    reference_value(&series)
+                );
+            }
+        }
+    }
+}

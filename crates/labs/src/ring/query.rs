@@ -1,0 +1,101 @@
+//! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
+
+use std::sync::Arc;
+
+use faultscope_core::NodeId;
+use faultscope_protocol::ring::placement::Algorithm;
+use faultscope_protocol::ring::{Items, Phase, StableStore, Store, View};
+
+use super::{Node, World};
+
+/// Returns whether an algorithm hashes servers onto a ring. Hash slots are assigned by a table instead.
+pub(super) fn has_ring(algorithm: Algorithm) -> bool {
+    algorithm.ring_bits().is_some() && algorithm != Algorithm::Slots
+}
+
+/// Returns whether an algorithm claims to keep every server's load within a bound.
+pub(super) fn has_load_bound(algorithm: Algorithm) -> bool {
+    matches!(algorithm, Algorithm::BoundedLoad | Algorithm::Unmixed)
+}
+
+/// Returns a server's durable state.
+pub(super) fn durable_store(node: Node<'_>) -> Option<&StableStore> {
+    node.durable()?.store.as_ref()
+}
+
+/// Returns a node's view, from disk if it is down.
+pub(super) fn view_of(node: Node<'_>) -> Option<&Arc<View>> {
+    match node.machine() {
+        Some(machine) => Some(machine.view()),
+        None => durable_store(node).map(|store| &store.view),
+    }
+}
+
+/// Returns a server's items, from disk if it is down.
+pub(super) fn items_of(node: Node<'_>) -> Option<&Items> {
+    match node.machine() {
+        Some(machine) => machine.as_store().map(Store::items),
+        None => durable_store(node).map(|store| &store.items),
+    }
+}
+
+/// Returns the newest view held by any server.
+pub(super) fn newest_view(world: World<'_>) -> Option<&Arc<View>> {
+    world.servers().filter_map(view_of).max_by_key(|view| view.version())
+}
+
+/// Returns the members that serve reads.
+pub(super) fn read_members(view: &View) -> &[NodeId] {
+    match view.change().map(|change| change.phase) {
+        None | Some(Phase::Copy) => view.members(),
+        Some(Phase::Switch | Phase::Move) => view.members_next(),
+    }
+}
+
+/// A node's status in a view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MemberStatus {
+    /// A member that also coordinates membership changes.
+    Coordinator,
+    /// An ordinary member.
+    Member,
+    /// Receiving its keys.
+    Joining,
+    /// Handing off its keys.
+    Leaving,
+    /// Declared dead.
+    Dead,
+    /// Not yet joined.
+    Standby,
+    /// A former member.
+    Left,
+}
+
+impl MemberStatus {
+    pub(super) fn in_view(view: &View, node: NodeId, is_coordinator: bool) -> Self {
+        let is_member = view.members().contains(&node);
+        let is_next_member = view.members_next().contains(&node);
+        match (is_member, is_next_member) {
+            _ if view.dead().contains(&node) => Self::Dead,
+            (true, true) if is_coordinator => Self::Coordinator,
+            (true, true) => Self::Member,
+            (false, true) => Self::Joining,
+            (true, false) => Self::Leaving,
+            (false, false) if view.membership().retired.contains(&node) => Self::Left,
+            (false, false) => Self::Standby,
+        }
+    }
+
+    /// Returns the name used in traces.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Coordinator => "steward",
+            Self::Member => "member",
+            Self::Joining => "joining",
+            Self::Leaving => "leaving",
+            Self::Dead => "gone",
+            Self::Standby => "standby",
+            Self::Left => "left",
+        }
+    }
+}

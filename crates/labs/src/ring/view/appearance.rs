@@ -1,0 +1,101 @@
+//! Summaries of servers and clients.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::{Lang, status_label};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_protocol::ring::{Client, Ring, Store, key_name};
+use faultscope_scene::ColorToken;
+use faultscope_sim::Status;
+
+use super::ownership::RingHistory;
+use crate::ring::query::{MemberStatus, items_of, newest_view, view_of};
+use crate::ring::{Node, World, strings};
+
+/// Returns a server's status in the newest view.
+fn member_status(world: World<'_>, server: NodeId) -> Option<MemberStatus> {
+    let is_coordinator = world.config().servers.first() == Some(&server);
+    Some(MemberStatus::in_view(newest_view(world)?, server, is_coordinator))
+}
+
+pub(super) fn server_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+    let (Some(own), Some(status)) = (view_of(node), member_status(world, node.id)) else {
+        return NodeAppearance::default();
+    };
+    let is_active = !matches!(status, MemberStatus::Standby | MemberStatus::Left | MemberStatus::Dead);
+    let (epoch, epoch_label) =
+        if is_active { (own.version(), format!("v{}", own.version())) } else { (0, String::new()) };
+    let outline = match status {
+        MemberStatus::Joining | MemberStatus::Leaving | MemberStatus::Standby => Outline::Tentative,
+        _ => Outline::Plain,
+    };
+    let count = items_of(node).map_or(0, |items| items.len() as u64);
+    let has_rejected = rejected_last_command(node);
+    NodeAppearance {
+        epoch,
+        epoch_label,
+        outline,
+        role: strings::role(&status, lang),
+        remark: match has_rejected {
+            true => strings::REJECTED.get(lang).to_owned(),
+            false => key_count(count, lang),
+        },
+        severity: if status == MemberStatus::Dead || has_rejected {
+            Severity::Danger
+        } else {
+            Severity::Normal
+        },
+        ..NodeAppearance::default()
+    }
+}
+
+/// Formats a number of keys with its unit.
+pub(super) fn key_count(count: u64, lang: Lang) -> String {
+    let text = if count == 1 { strings::ONE_KEY } else { strings::SEVERAL_KEYS };
+    text.fill(lang, &[("count", &format_thousands(count))])
+}
+
+fn rejected_last_command(node: Node<'_>) -> bool {
+    node.machine().and_then(Ring::as_store).and_then(Store::refused).is_some()
+}
+
+/// Returns the label beside a server in the diagram, if it is anything but an ordinary running member.
+pub(super) fn status_remark(
+    world: World<'_>,
+    history: &RingHistory,
+    server: NodeId,
+    lang: Lang,
+) -> Option<(String, ColorToken)> {
+    let (node, status) = (world.node(server)?, member_status(world, server)?);
+    let written = history.written_key.and_then(|key| Some((key, items_of(node)?.get(&key)?)));
+    Some(match (node.status, status, written) {
+        (Status::Down, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Danger),
+        (Status::Paused, ..) => (status_label(node.status).get(lang).to_owned(), ColorToken::Warn),
+        _ if rejected_last_command(node) => (strings::REJECTED.get(lang).to_owned(), ColorToken::Danger),
+        (_, MemberStatus::Coordinator | MemberStatus::Member, Some((key, item))) => {
+            (format!("{} = {}", key_name(key), format_thousands(item.value)), ColorToken::Ink)
+        }
+        (_, MemberStatus::Coordinator | MemberStatus::Member, None) => return None,
+        _ => (strings::role(&status, lang), ColorToken::InkSoft),
+    })
+}
+
+pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
+    let (text, key, severity) = match (client.missed(), client.call()) {
+        (Some(key), _) => (strings::MISSED, key, Severity::Danger),
+        (None, Some(call)) if call.tries() > 0 => (strings::RETRIES, call.key(), Severity::Warn),
+        (None, Some(call)) if call.item().is_some() => (strings::WRITES, call.key(), Severity::Normal),
+        (None, Some(call)) => (strings::READS, call.key(), Severity::Normal),
+        (None, None) => (strings::IDLE, 0, Severity::Normal),
+    };
+    let view = client.view().version();
+    NodeAppearance {
+        epoch: view,
+        epoch_label: format!("v{view}"),
+        role: strings::CLIENT.get(lang).to_owned(),
+        remark: text.fill(lang, &[("key", &key_name(key))]),
+        remark_is_input: true,
+        severity,
+        ..NodeAppearance::default()
+    }
+}

@@ -1,0 +1,263 @@
+//! Algorithms without a ring: a row of buckets, below the calculation that sends one key to its bucket.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_protocol::ring::key_name;
+use faultscope_protocol::ring::placement::{Algorithm, jump_path};
+use faultscope_scene::{Anchor, ColorToken, Point, Rect, Segment, Style, TextStyle};
+
+use super::appearance::{key_count, status_remark};
+use super::cluster::{Cluster, KeyLookup, fill, tint};
+use super::ownership::KeyOwners;
+use super::{panel, servers};
+use crate::ring::strings;
+
+/// The number of keys from which the example is chosen when no key is being looked up.
+const EXAMPLE_KEYS: usize = 18;
+/// The smallest bucket width that fits a server's ID, in pixels.
+const MIN_BUCKET_WIDTH: f64 = 34.0;
+/// The largest number of dots in a bucket, which bounds the frame time.
+const MAX_DOTS: usize = 400;
+const LABEL_HEIGHT: f64 = 15.0;
+
+pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
+    area = area.centered(960.0, area.height);
+    let is_short = diagram.is_short();
+    let mut header = area.take_top(panel::SUMMARY_HEIGHT);
+    if diagram.is_wide() {
+        panel::draw_phases(cluster, diagram, header.take_right(250.0).centered(250.0, 24.0));
+    }
+    panel::draw_summary(cluster, diagram, header);
+    let mut row = area.take_top(if is_short { 36.0 } else { 78.0 }).inset(0.0, 3.0);
+    let client_width = if is_short {
+        34.0
+    } else if diagram.is_wide() {
+        90.0
+    } else {
+        72.0
+    };
+    draw_clients(cluster, diagram, row.take_left(client_width * cluster.world.clients().len() as f64));
+    let strip = area.take_top(if is_short { 48.0 } else { 70.0 });
+    if !cluster.has_few_keys() && !is_short {
+        let legend =
+            diagram.localize(if cluster.has_change() { strings::DOTS_ORIGIN } else { strings::DOTS });
+        diagram.widgets(None).text(area.take_bottom(16.0), legend, font::CAPTION, ColorToken::Quiet);
+    }
+    let buckets = draw_buckets(cluster, diagram, area);
+    // A key with many jumps shows jump hashing best, and suits the other algorithms as well as any.
+    let jumps = |key: &u32| jump_path(cluster.view.position(*key), cluster.params.members as usize).len();
+    let example = cluster.params.key_ids().take(EXAMPLE_KEYS).max_by_key(jumps);
+    let example = example.and_then(|key| cluster.look_up(key_name(key)));
+    let Some(lookup) = cluster.lookup.as_ref().or(example.as_ref()) else { return };
+    let arrow_start = draw_formula(cluster, diagram, row.inset(4.0, 0.0), lookup);
+    let top_of = |server: NodeId| {
+        buckets.iter().find(|(id, _)| *id == server).map(|(_, rect)| Rect {
+            x: rect.x,
+            width: rect.width,
+            ..strip
+        })
+    };
+    let columns: Vec<Rect> = cluster.members().iter().filter_map(|&server| top_of(server)).collect();
+    // With two rows of buckets, there is no space above each of them.
+    let is_one_row = buckets.iter().all(|(_, rect)| rect.y < area.y + 1.0);
+    match cluster.params.algorithm {
+        Algorithm::Slots => draw_slots(cluster, diagram, strip, lookup),
+        _ if !is_one_row => {}
+        Algorithm::Jump => draw_jumps(diagram, &columns, lookup),
+        Algorithm::Rendezvous => draw_scores(cluster, diagram, &columns, lookup),
+        _ if cluster.is_changing() => {}
+        _ => {
+            let Some(column) = top_of(lookup.owner) else { return };
+            diagram.widgets(None).behind().arrow(arrow_start, column.at(0.5, 1.0), ColorToken::Accent);
+        }
+    }
+}
+
+/// Draws the clients side by side, with their captions above them and out of the way of their messages.
+fn draw_clients(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, row: Rect) {
+    for (index, client) in cluster.world.clients().enumerate() {
+        let mut cell = row.column(index, cluster.world.clients().len(), 2.0);
+        let style = servers::client_style(diagram, client.id);
+        if cell.height < 64.0 {
+            diagram.captioned_disc(client.id, cell, &style);
+        } else {
+            diagram.node(client.id, cell.take_bottom(cell.height - 34.0), &style);
+            diagram.caption(client.id, cell.inset(0.0, 1.0), &style, Anchor::Middle);
+        }
+    }
+}
+
+/// Draws the traced key and the calculation of its owner, and returns the point below the key.
+fn draw_formula(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    lookup: &KeyLookup,
+) -> Point {
+    let count = cluster.members().len();
+    let bucket = cluster.members().iter().position(|&server| server == lookup.owner).unwrap_or(0);
+    let (key, position) = (&lookup.name, lookup.position);
+    let formula = match cluster.params.algorithm {
+        Algorithm::Slots => format!("CRC16({key}) mod 16384 = {position}"),
+        Algorithm::Jump => format!("jump(hash({key}), {count}) = {bucket}"),
+        Algorithm::Rendezvous => fill(diagram, strings::HIGHEST_SCORE, &[("key", key)]),
+        Algorithm::OffByRing => format!("(hash({key}) mod 128000 + 1) mod {count} = {bucket}"),
+        Algorithm::Mod360 => format!("index({key}) mod {count} = {bucket}"),
+        _ if key.parse() == Ok(position) => format!("{key} mod {count} = {bucket}"),
+        _ => format!("hash({key}) mod {count} = {bucket}"),
+    };
+    let (chip, large) = (lookup.chip(), TextStyle::sans(17.0));
+    let font = if large.width_of(&formula) + chip.width() + 14.0 <= rect.width { large } else { font::BODY };
+    let chip_width = chip.width().min(rect.width / 3.0) + 4.0;
+    rect = rect.centered(font.width_of(&formula) + chip_width + 10.0, 34.0);
+    let cell = rect.take_left(chip_width).centered(chip_width, Chip::HEIGHT);
+    rect.take_left(8.0);
+    let mut widgets = diagram.widgets(None);
+    widgets.chip(cell, &chip);
+    if font.width_of(&formula) <= rect.width {
+        widgets.text(rect, &formula, font, ColorToken::Accent);
+    } else {
+        widgets.paragraph(rect, &formula, font, ColorToken::Accent);
+    }
+    cell.at(0.5, 1.1)
+}
+
+/// Draws the buckets that jump hashing visits.
+fn draw_jumps(diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &KeyLookup) {
+    let path = jump_path(lookup.position, columns.len());
+    let stops: Vec<Rect> = path.iter().filter_map(|&bucket| columns.get(bucket as usize).copied()).collect();
+    let mut widgets = diagram.widgets(None).behind();
+    let mut pen = widgets.pen();
+    for (from, to) in stops.iter().zip(stops.iter().skip(1)) {
+        let (start, end, bend) = (from.at(0.5, 0.95), to.at(0.45, 0.95), to.at(0.3, 0.0));
+        let hop = vec![Segment::Move(start), Segment::Cubic(from.at(0.7, 0.0), bend, end)];
+        pen.path(hop, Style::stroke(ColorToken::Accent, 1.5));
+        pen.arrowhead(bend, end, 9.0, 8.0, Style::fill(ColorToken::Accent));
+    }
+    if let Some(first) = stops.first() {
+        pen.circle(first.at(0.5, 0.95), 3.5, Style::fill(ColorToken::Accent));
+    }
+}
+
+/// Draws each server's rendezvous score, scaled to 0–99.
+fn draw_scores(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, columns: &[Rect], lookup: &KeyLookup) {
+    let scores = cluster.placement().rendezvous_scores(lookup.position);
+    let mut widgets = diagram.widgets(None);
+    for ((&server, score), column) in cluster.members().iter().zip(scores).zip(columns) {
+        let percent = (u128::from(score) * 100) >> u64::BITS;
+        let mut column = column.centered(24.0, column.height - 4.0);
+        let bar = column.take_bottom(1.0 + (column.height - LABEL_HEIGHT) * percent as f64 / 100.0);
+        let is_winner = server == lookup.owner;
+        let color = if is_winner { tint(server).stroke() } else { tint(server).fill() };
+        widgets.pen().rect(bar, 2.0, Style::fill(color).with_stroke(tint(server).stroke(), 1.0));
+        let (font, color) =
+            if is_winner { (font::BODY.bold(), ColorToken::Ink) } else { (font::BODY, ColorToken::Quiet) };
+        widgets.text(column.take_bottom(LABEL_HEIGHT), &percent.to_string(), font.middle(), color);
+    }
+}
+
+/// Draws the table of hash slots as a bar, with a pointer at the traced key's slot.
+fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, lookup: &KeyLookup) {
+    let (labels, bar) = (rect.take_top(LABEL_HEIGHT), rect.take_top(20.0));
+    let first = diagram.localize(strings::FIRST_SLOT);
+    let mut widgets = diagram.widgets(None);
+    widgets.text(labels, first, font::CAPTION, ColorToken::Quiet);
+    widgets.text(labels, "16383", font::CAPTION.end(), ColorToken::Quiet);
+    for arc in cluster.ownership.arcs() {
+        let start = arc.start.max(0.0);
+        let range =
+            Rect { x: bar.at(start, 0.0).x, width: bar.width * (arc.start + arc.sweep - start), ..bar };
+        let state = match arc.before != arc.after {
+            true if cluster.is_switched() => ChipState::Emphasized,
+            true => ChipState::Pending,
+            false => ChipState::Stored,
+        };
+        widgets.chip(
+            range.inset(0.5, 0.0),
+            &Chip::new(arc.after.to_string(), tint(arc.after)).with_state(state),
+        );
+    }
+    let x = bar.at(cluster.ownership.turn(lookup.position), 0.0).x;
+    widgets.cursor(labels, x, &lookup.position.to_string(), Tint::Neutral, true);
+}
+
+/// Draws every server as a bucket of keys, and returns their rectangles.
+fn draw_buckets(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, area: Rect) -> Vec<(NodeId, Rect)> {
+    // A spare column keeps the buckets in place when the first server joins.
+    let count = cluster.world.servers().len().max(cluster.params.members as usize + 1);
+    let rows = if area.width / count as f64 >= MIN_BUCKET_WIDTH { 1 } else { 2 };
+    let columns = count.div_ceil(rows);
+    let gap = if diagram.is_wide() { 10.0 } else { 3.0 };
+    let owned = |server| {
+        cluster
+            .table
+            .count(&|before, _| before == server)
+            .max(cluster.table.count(&|_, after| after == server))
+    };
+    let fullest = cluster.world.servers().map(|node| owned(node.id)).max().unwrap_or(0);
+    let mut buckets = Vec::new();
+    for (index, server) in cluster.world.servers().map(|node| node.id).enumerate() {
+        let cell = area.row(index / columns, rows, 4.0).column(index % columns, columns, gap);
+        draw_bucket(cluster, diagram, cell, server, fullest);
+        buckets.push((server, cell));
+    }
+    buckets
+}
+
+fn draw_bucket(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut cell: Rect,
+    server: NodeId,
+    fullest: u64,
+) {
+    let is_numbered = !matches!(cluster.params.algorithm, Algorithm::Rendezvous | Algorithm::Slots);
+    let number =
+        cluster.view.members_next().iter().position(|&member| member == server).filter(|_| is_numbered);
+    let number = number.map_or_else(String::new, |number| number.to_string());
+    let long = if number.is_empty() {
+        String::new()
+    } else {
+        fill(diagram, strings::BUCKET, &[("number", &number)])
+    };
+    let label = cell.take_top(if is_numbered { LABEL_HEIGHT + 2.0 } else { 0.0 });
+    diagram.widgets(server).first_fitting(label, &[&long, &number], font::BODY.middle(), ColorToken::InkSoft);
+    let footer = cell.take_bottom(LABEL_HEIGHT + 2.0);
+    let inside = diagram.node(server, cell, &servers::server_style(cluster, diagram, server, NodeShape::Box));
+    let held = cluster.load(server).held;
+    let (count, held) = (key_count(held, diagram.lang()), format_thousands(held));
+    let status = status_remark(cluster.world, cluster.history, server, diagram.lang());
+    let (text, color) = status.unwrap_or((count, ColorToken::InkSoft));
+    let mut widgets = diagram.widgets(server);
+    widgets.first_fitting(footer, &[&text, &held], font::BODY.middle(), color);
+    let keys: Vec<&KeyOwners> = cluster.table.keys.iter().filter(|key| key.after == server).collect();
+    let chip_rows = (inside.height / 17.0) as u64;
+    if cluster.has_few_keys() && chip_rows >= fullest && inside.width >= 34.0 {
+        let mut rest = inside.centered(90.0, inside.height);
+        for key in keys {
+            let chip = Chip { tint: tint(key.before), ..cluster.chip(key) };
+            let chip = chip.pending_if(!cluster.is_switched() && !cluster.has_arrived(key));
+            let slot = rest.take_bottom((inside.height / fullest as f64).min(26.0));
+            widgets.chip(slot.inset(0.0, 1.5), &chip);
+        }
+        return;
+    }
+    // Every bucket uses the same scale, and a dot stands for several keys if they would be too small.
+    let stride = (fullest as usize).div_ceil(((inside.area() / 25.0) as usize).clamp(1, MAX_DOTS)).max(1);
+    let dots = (fullest as usize).div_ceil(stride).max(1);
+    let columns = ((dots as f64 * inside.width / inside.height.max(1.0)).sqrt() as usize + 1)
+        .max((inside.width / 14.0) as usize);
+    let pitch = (inside.width / columns as f64).min(inside.height / dots.div_ceil(columns) as f64);
+    let mut pen = widgets.pen();
+    for (index, key) in keys.into_iter().step_by(stride).enumerate() {
+        let x = inside.at(((index % columns) as f64 + 0.5) / columns as f64, 0.0).x;
+        let at = Point::new(x, inside.bottom() - ((index / columns) as f64 + 0.5) * pitch);
+        let color = tint(key.before).stroke();
+        match key.moves() {
+            true if cluster.has_arrived(key) => pen.circle(at, 0.44 * pitch, Style::fill(color)),
+            true => pen.circle(at, 0.33 * pitch, Style::stroke(color, 1.2)),
+            false => pen.circle(at, 0.27 * pitch, Style::fill(color)),
+        };
+    }
+}

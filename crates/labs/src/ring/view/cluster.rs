@@ -1,0 +1,207 @@
+//! The cluster state shared by all parts of the diagram.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::ring::placement::Placement;
+use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Params, Phase, View, key_name};
+use faultscope_sim::Status;
+
+use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
+use crate::ring::World;
+use crate::ring::model::HOT_KEY;
+use crate::ring::query::{items_of, newest_view, read_members};
+use crate::ring::strings::setting;
+
+/// The largest number of keys that are drawn with their names.
+pub(super) const MAX_NAMED_KEYS: u32 = 16;
+
+/// Returns a server's colour.
+pub(super) fn tint(server: NodeId) -> Tint {
+    Tint::owner(usize::from(server.number().saturating_sub(1)))
+}
+
+/// Fills a template with numbers or names.
+pub(super) fn fill(diagram: &Diagram<'_>, text: LocalizedText, values: &[(&str, &str)]) -> String {
+    text.fill(diagram.lang(), values)
+}
+
+/// A key whose lookup the diagram traces.
+pub(super) struct KeyLookup {
+    pub(super) name: String,
+    /// The key's numeric ID, if it is one of the preloaded keys.
+    pub(super) key: Option<u32>,
+    pub(super) position: u64,
+    pub(super) owner: NodeId,
+    /// Whether the key has too few replicas.
+    pub(super) is_violation: bool,
+}
+
+impl KeyLookup {
+    pub(super) fn chip(&self) -> Chip {
+        let state = if self.is_violation { ChipState::Lost } else { ChipState::Emphasized };
+        Chip::new(self.name.as_str(), tint(self.owner)).with_state(state)
+    }
+}
+
+/// The number of keys of which a server is the primary replica.
+pub(super) struct ServerLoad {
+    pub(super) server: NodeId,
+    /// The number of keys that it holds. A moving key counts for its old owner until it arrives.
+    pub(super) held: u64,
+    /// The number of keys that it has yet to receive.
+    pub(super) awaited: u64,
+    /// The number of keys that it gains in the latest membership change.
+    pub(super) gained: u64,
+    /// The number of keys that it loses in the latest membership change.
+    pub(super) lost: u64,
+}
+
+/// The cluster under the newest view.
+pub(super) struct Cluster<'a> {
+    pub(super) world: World<'a>,
+    pub(super) params: &'a Params,
+    pub(super) history: &'a RingHistory,
+    pub(super) view: &'a View,
+    pub(super) ownership: &'a Ownership,
+    pub(super) table: &'a KeyTable,
+    /// The moving keys that their new owner does not have, in the table's order.
+    pub(super) absent: Vec<&'a KeyOwners>,
+    pub(super) lookup: Option<KeyLookup>,
+}
+
+impl<'a> Cluster<'a> {
+    pub(super) fn new(world: World<'a>, history: &'a RingHistory, diagram: &Diagram<'_>) -> Option<Self> {
+        let (params, view, ownership) = (world.params()?, newest_view(world)?, history.ownership.as_deref()?);
+        let table = ownership.keys(params);
+        let mut cluster =
+            Self { world, params, history, view, ownership, table, absent: Vec::new(), lookup: None };
+        cluster.absent = table.keys.iter().filter(|key| !cluster.has_arrived(key)).collect();
+        cluster.lookup = cluster.traced_key(diagram).and_then(|(name, is_violation)| {
+            cluster.look_up(name).map(|lookup| KeyLookup { is_violation, ..lookup })
+        });
+        Some(cluster)
+    }
+
+    /// Returns the name of the key to trace, and whether it has too few replicas.
+    fn traced_key(&self, diagram: &Diagram<'_>) -> Option<(String, bool)> {
+        let typed = diagram.settings().free_text(setting::LOOK_UP);
+        if !typed.is_empty() {
+            return Some((typed.to_owned(), false));
+        }
+        if let Some((_, evidence)) = diagram.violation("distinct-replicas") {
+            return evidence.iter().find(|(field, _)| *field == "key").map(|(_, name)| (name.clone(), true));
+        }
+        let is_hot = diagram.settings().choice(setting::READS) == setting::Reads::Hot;
+        let requested = self.history.requested_key.filter(|_| self.has_few_keys() && !self.is_changing());
+        let hot = is_hot.then_some(self.params.key_ids().start + HOT_KEY);
+        self.history.written_key.or(hot).or(requested).map(|key| (key_name(key), false))
+    }
+
+    /// Finds the owner of any key in the placement that reads use.
+    pub(super) fn look_up(&self, name: String) -> Option<KeyLookup> {
+        let named = (FIRST_NAMED_KEY..).zip(KEY_NAMES).find(|(_, word)| *word == name).map(|(key, _)| key);
+        let key = named
+            .or_else(|| name.parse().ok())
+            .filter(|key| self.params.key_ids().contains(key) && key_name(*key) == name);
+        let (position, owner) = match key {
+            Some(key) => (self.view.position(key), self.view.owner(key)?),
+            None => {
+                let position = self.params.scheme().position(&name, u64::from(self.params.key_count()));
+                (position, *self.members().get(self.placement().owner(position)? as usize)?)
+            }
+        };
+        Some(KeyLookup { name, key, position, owner, is_violation: false })
+    }
+
+    /// Returns the members that serve reads.
+    pub(super) fn members(&self) -> &'a [NodeId] {
+        read_members(self.view)
+    }
+
+    /// Returns the placement that reads use. Its indices refer to [`Cluster::members`].
+    pub(super) fn placement(&self) -> &'a Placement {
+        if self.is_switched() { self.view.placement_next() } else { self.view.placement() }
+    }
+
+    /// Returns the smallest and largest percentage of the ring that a member owns.
+    pub(super) fn share_range_percent(&self) -> (u32, u32) {
+        let points = self.placement().points();
+        let mut shares = vec![0.0; self.members().len()];
+        let mut start = points.last().map_or(0.0, |last| self.ownership.turn(last.position) - 1.0);
+        for point in points {
+            let end = self.ownership.turn(point.position);
+            if let Some(share) = shares.get_mut(point.node as usize) {
+                *share += end - start;
+            }
+            start = end;
+        }
+        let percents = shares.into_iter().map(|share| (100.0 * share + 0.5) as u32);
+        percents.fold((100, 0), |(low, high), percent| (low.min(percent), high.max(percent)))
+    }
+
+    pub(super) fn has_few_keys(&self) -> bool {
+        self.params.key_count() <= MAX_NAMED_KEYS
+    }
+
+    /// Returns whether a membership change is in progress.
+    pub(super) fn is_changing(&self) -> bool {
+        self.view.change().is_some()
+    }
+
+    /// Returns whether there is a change to report, in progress or complete.
+    pub(super) fn has_change(&self) -> bool {
+        self.ownership.view.change().is_some()
+    }
+
+    /// Returns whether reads go to the owners after the change.
+    pub(super) fn is_switched(&self) -> bool {
+        self.view.change().is_none_or(|change| change.phase != Phase::Copy)
+    }
+
+    /// Returns whichever of a key's old and new owners currently serves reads.
+    pub(super) fn serving(&self, before: NodeId, after: NodeId) -> NodeId {
+        if self.is_switched() { after } else { before }
+    }
+
+    pub(super) fn stores(&self, server: NodeId, key: u32) -> bool {
+        self.world.node(server).and_then(items_of).is_some_and(|items| items.contains_key(&key))
+    }
+
+    /// Returns whether a key keeps its owner or is already stored on its new one.
+    pub(super) fn has_arrived(&self, key: &KeyOwners) -> bool {
+        !key.moves() || self.stores(key.after, key.key)
+    }
+
+    pub(super) fn is_down(&self, server: NodeId) -> bool {
+        self.world.node(server).is_none_or(|node| node.status == Status::Down)
+    }
+
+    /// Returns a key's chip, in the colour of the owner that serves reads.
+    pub(super) fn chip(&self, key: &KeyOwners) -> Chip {
+        let is_traced = self.lookup.as_ref().is_some_and(|lookup| lookup.key == Some(key.key));
+        let state = match self.is_switched() {
+            true if !self.has_arrived(key) => ChipState::Lost,
+            true if key.moves() => ChipState::Emphasized,
+            _ if is_traced => ChipState::Emphasized,
+            _ => ChipState::Stored,
+        };
+        Chip::new(key_name(key.key), tint(self.serving(key.before, key.after))).with_state(state)
+    }
+
+    pub(super) fn load(&self, server: NodeId) -> ServerLoad {
+        let gained = self.table.count(&|before, after| before != server && after == server);
+        let lost = self.table.count(&|before, after| before == server && after != server);
+        let kept = self.table.count(&|before, after| before == server && after == server);
+        let awaited = self.absent.iter().filter(|key| key.after == server).count() as u64;
+        let unsent =
+            self.absent.iter().filter(|key| key.before == server && self.is_changing()).count() as u64;
+        ServerLoad { server, held: kept + gained - awaited + unsent, awaited, gained, lost }
+    }
+
+    /// Returns the loads of the members before and after the latest change, in ID order.
+    pub(super) fn loads(&self) -> Vec<ServerLoad> {
+        let servers = self.world.servers().map(|node| node.id);
+        servers.filter(|&id| self.ownership.view.involves(id)).map(|id| self.load(id)).collect()
+    }
+}

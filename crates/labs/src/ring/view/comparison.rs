@@ -1,0 +1,108 @@
+//! The running ring beside the placement that `hash(key) mod N` gives the same keys on the same servers.
+
+use faultscope_framework::lab::diagram::{Diagram, Tint, font};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_scene::{Anchor, ColorToken, Rect, Style};
+
+use super::appearance::key_count;
+use super::cluster::{Cluster, fill, tint};
+use super::hash_ring::{self, RingGeometry};
+use super::ownership::KeyTable;
+use super::panel;
+use super::servers::NodePositions;
+use crate::ring::strings;
+
+const HEADER_HEIGHT: f64 = 54.0;
+/// The smallest radius at which servers are drawn inside the mod N circle, in pixels.
+const MIN_SERVERS_RADIUS: f64 = 60.0;
+
+pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
+    let modulo = cluster.ownership.keys_under_mod_n(cluster.params);
+    if area.width > 1.25 * area.height {
+        area = area.centered(2.0 * area.height + 40.0, area.height);
+        if !diagram.is_short() {
+            let mut footer = area.take_bottom(24.0);
+            panel::draw_phases(cluster, diagram, footer.take_right(footer.width / 2.0).centered(260.0, 24.0));
+            let legend =
+                diagram.localize(if cluster.has_change() { strings::DOTS_MOVED } else { strings::DOTS });
+            diagram.widgets(None).text(footer, legend, font::CAPTION, ColorToken::Quiet);
+        }
+        let mut left = area.column(0, 2, 28.0);
+        draw_header(cluster, diagram, left.take_top(HEADER_HEIGHT), strings::MOD_N_TITLE, modulo);
+        draw_modulo(cluster, diagram, left, modulo);
+        area = area.column(1, 2, 28.0);
+        draw_header(cluster, diagram, area.take_top(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
+    } else {
+        let mut top = area.take_top(2.0 * HEADER_HEIGHT + 6.0);
+        draw_modulo(cluster, diagram, top.take_left(top.height), modulo);
+        top.take_left(10.0);
+        draw_header(cluster, diagram, top.take_top(HEADER_HEIGHT), strings::MOD_N_TITLE, modulo);
+        draw_header(cluster, diagram, top.take_bottom(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
+    }
+    hash_ring::draw(cluster, diagram, area);
+}
+
+/// Draws a scheme's name and the share of the keys that it moves.
+fn draw_header(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    title: LocalizedText,
+    table: &KeyTable,
+) {
+    let (moved, all) = (table.moved(), (table.keys.len() as u64).max(1));
+    let (mut first, bar, mut last) =
+        (rect.take_top(26.0), rect.take_top(9.0).inset(0.0, 1.5), rect.take_top(17.0));
+    let view = &cluster.ownership.view;
+    let [before, after] = [view.members(), view.members_next()].map(|members| members.len().to_string());
+    let (percent, all_text) = (((100 * moved + all / 2) / all).to_string(), format_thousands(all));
+    let (share, servers, keys) = match cluster.has_change() {
+        true => (
+            fill(diagram, strings::PERCENT_MOVE, &[("percent", &percent)]),
+            format!("N = {before} → {after}"),
+            fill(
+                diagram,
+                strings::SOME_OF_ALL_KEYS,
+                &[("count", &format_thousands(moved)), ("all", &all_text)],
+            ),
+        ),
+        false => (String::new(), format!("N = {before}"), key_count(all, diagram.lang())),
+    };
+    let title = diagram.localize(title);
+    let mut widgets = diagram.widgets(None);
+    widgets.value(
+        first.take_left(first.width / 2.0).inset(1.0, 0.0),
+        title,
+        19.0,
+        Anchor::Start,
+        ColorToken::Ink,
+    );
+    widgets.value(first.inset(1.0, 0.0), &share, 22.0, Anchor::End, ColorToken::Ink);
+    widgets.bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
+    widgets.text(last.take_left(76.0), &servers, font::BODY, ColorToken::InkSoft);
+    widgets.text(last, &keys, font::BODY.end(), ColorToken::InkSoft);
+}
+
+/// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
+fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, table: &KeyTable) {
+    let geometry = RingGeometry::new(bounds, false);
+    geometry.draw_dots(diagram, table, &|_| true);
+    if geometry.radius < MIN_SERVERS_RADIUS {
+        return;
+    }
+    let places = NodePositions::inside(cluster, geometry.center, geometry.inner_radius());
+    RingGeometry::draw_flows(diagram, table, &places);
+    let mut widgets = diagram.widgets(None);
+    for disc in places.discs.iter().filter(|disc| cluster.ownership.view.involves(disc.server)) {
+        let (tint, radius) = (tint(disc.server), places.diameter / 2.0 - 1.5);
+        widgets.pen().circle(disc.center, radius, Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.5));
+        let inside = Rect::from_center(disc.center, 2.0 * radius, 2.0 * radius);
+        widgets.first_fitting(
+            inside,
+            &[&disc.server.to_string()],
+            font::CAPTION.bold().middle(),
+            ColorToken::Ink,
+        );
+    }
+}

@@ -1,0 +1,357 @@
+//! The hash ring: arcs and keys in their owner's colour, and the path of a lookup.
+
+use std::f64::consts::TAU;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_framework::lab::diagram::{Chip, Diagram, HashRingArc, Tint, font};
+use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
+
+use super::appearance::status_remark;
+use super::cluster::{Cluster, KeyLookup, fill, tint};
+use super::ownership::{ArcOwners, KeyOwners, KeyTable};
+use super::servers::NodePositions;
+use crate::ring::strings;
+
+/// The smallest width and height at which keys are named, in pixels.
+pub(super) const MIN_NAMED_SIZE: f64 = 232.0;
+/// The area per dot below which only a sample of the keys is drawn, in square pixels.
+const MIN_DOT_AREA: f64 = 13.0;
+/// The largest number of dots, which bounds the frame time.
+const MAX_DOTS: usize = 2_000;
+const NOTE_FONT: TextStyle = TextStyle::serif(15.0);
+
+/// The geometry of a ring, in pixels.
+#[derive(Clone, Copy)]
+pub(super) struct RingGeometry {
+    bounds: Rect,
+    pub(super) center: Point,
+    /// The radius of the centre line of the arcs.
+    pub(super) radius: f64,
+    /// The thickness of the arcs.
+    width: f64,
+    /// The thickness of the band of dots outside the arcs.
+    band: f64,
+}
+
+impl RingGeometry {
+    /// Fits a ring into `bounds`, with space around it for named keys or for dots.
+    pub(super) fn new(bounds: Rect, has_names: bool) -> Self {
+        let half = bounds.width.min(bounds.height) / 2.0;
+        let (width, band) = ((half / 22.0).clamp(4.0, 11.0), (half / 5.5).clamp(12.0, 44.0));
+        let radius = match has_names {
+            true => (bounds.width / 2.0 - 56.0).min(bounds.height / 2.0 - 36.0),
+            false => half - band - width / 2.0 - 4.0,
+        };
+        Self { bounds, center: bounds.center(), radius, width, band }
+    }
+
+    /// Returns the radius within which servers are placed if they are not on the ring.
+    pub(super) fn inner_radius(self) -> f64 {
+        self.radius - self.width / 2.0 - (self.radius / 7.5).clamp(8.0, 30.0)
+    }
+
+    fn turns(self, pixels: f64) -> f64 {
+        pixels / (TAU * self.radius)
+    }
+
+    /// Draws each key as a dot at its hash. Keys that change owner are large, and hollow until they arrive.
+    pub(super) fn draw_dots(
+        self,
+        diagram: &mut Diagram<'_>,
+        table: &KeyTable,
+        has_arrived: &dyn Fn(&KeyOwners) -> bool,
+    ) {
+        let inner = self.radius + self.width / 2.0 + 4.0;
+        let area = TAU * (inner + self.band / 2.0) * self.band;
+        let stride = table.keys.len().div_ceil(((area / MIN_DOT_AREA) as usize).clamp(1, MAX_DOTS)).max(1);
+        let pitch = (area / (table.keys.len() / stride).max(1) as f64).sqrt().min(11.0);
+        let rows = ((self.band / pitch) as usize).max(2);
+        let has_moves = table.moved() > 0;
+        let mut widgets = diagram.widgets(None).behind();
+        let mut pen = widgets.pen();
+        for key in table.keys.iter().filter(|key| key.rank % stride == 0) {
+            let row = (key.rank / stride % rows) as f64;
+            let at = self.center + key.direction * (inner + (row + 0.5) * (self.band - 2.0) / rows as f64);
+            let color = tint(key.after).stroke();
+            match key.moves() {
+                true if has_arrived(key) => pen.circle(at, 0.45 * pitch, Style::fill(color)),
+                true => pen.circle(at, 0.36 * pitch, Style::stroke(color, 1.2)),
+                false => pen.circle(at, if has_moves { 0.19 } else { 0.3 } * pitch, Style::fill(color)),
+            };
+        }
+    }
+
+    /// Draws an arrow for each pair of servers between which keys move, with a width that grows with the key
+    /// count.
+    pub(super) fn draw_flows(diagram: &mut Diagram<'_>, table: &KeyTable, places: &NodePositions) {
+        let mut widgets = diagram.widgets(None).behind();
+        let mut pen = widgets.pen();
+        for (&(before, after), &count) in table.counts.iter().filter(|((before, after), _)| before != after) {
+            let (Some(from), Some(to)) = (places.center_of(before), places.center_of(after)) else {
+                continue;
+            };
+            // Opposite flows run side by side.
+            let side = from.direction(to).perpendicular() * 2.0;
+            let rim = places.diameter / 2.0 + 3.0;
+            let (from, to) = (from.towards(to, rim) + side, to.towards(from, rim) + side);
+            let width = (0.8 + 60.0 * count as f32 / table.keys.len() as f32).min(4.0);
+            let color = tint(after).stroke();
+            pen.line(from, to.towards(from, 5.0), Style::stroke(color, width).faded(0.7));
+            pen.arrowhead(from, to, 6.0 + width, 4.0 + 1.5 * width, Style::fill(color));
+        }
+    }
+
+    fn draw_arcs(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        let arcs = cluster.ownership.arcs();
+        let mut widgets = diagram.widgets(None).behind();
+        let serving = |arc: &ArcOwners| {
+            let owner = cluster.serving(arc.before, arc.after);
+            let is_pending = cluster.is_down(owner);
+            let tint = if is_pending { Tint::Neutral } else { tint(owner) };
+            HashRingArc { start: arc.start, sweep: arc.sweep, tint, is_pending }
+        };
+        let mut drawn: Vec<HashRingArc> = arcs.iter().map(serving).collect();
+        let mut heads = Vec::new();
+        for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) > self.radius - 1.0) {
+            // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
+            let is_own = |arc: &&mut HashRingArc| {
+                disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
+            };
+            let (rim, head) = (self.turns(places.diameter / 2.0), self.turns(1.5 * self.width));
+            let Some(arc) = drawn.iter_mut().find(is_own) else { continue };
+            if cluster.members().contains(&disc.server) && arc.sweep > 2.0 * rim + head {
+                arc.sweep -= rim + head - self.turns(2.0);
+                heads.push((arc.start + arc.sweep - self.turns(2.0), head, arc.tint));
+            }
+        }
+        widgets.hash_ring(self.center, self.radius, self.width as f32, &drawn);
+        for (base, length, tint) in heads {
+            let [from, tip] = [base, base + length].map(|turn| self.center.polar(self.radius, turn));
+            let size = self.width as f32;
+            widgets.pen().arrowhead(from, tip, 1.5 * size, 2.1 * size, Style::fill(tint.stroke()));
+        }
+        if !cluster.is_switched() {
+            let moving = arcs.iter().filter(|arc| arc.before != arc.after);
+            let pending =
+                |arc: &ArcOwners| HashRingArc { tint: tint(arc.after), is_pending: true, ..serving(arc) };
+            let pending: Vec<HashRingArc> = moving.map(pending).collect();
+            widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
+        }
+        // A server drawn inside the ring gets a line to its hash position.
+        for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) < self.radius - 1.0) {
+            let Some(turn) = disc.turn.filter(|_| !cluster.view.membership().retired.contains(&disc.server))
+            else {
+                continue;
+            };
+            let (at, ink) = (self.center.polar(self.radius, turn), Style::stroke(ColorToken::Ink, 1.5));
+            widgets.pen().line(disc.center, at, ink).diamond(
+                at,
+                0.7 * self.width,
+                ink.with_fill(ColorToken::Sheet),
+            );
+        }
+    }
+
+    /// Draws a key as a point on the ring with its chip outside, at the nearest free place.
+    fn draw_named_key(self, diagram: &mut Diagram<'_>, direction: Point, chip: &Chip) {
+        let point = self.center + direction * self.radius;
+        let turn = self.center.turn_to(point);
+        let (width, height) =
+            (chip.width().min(120.0), if self.radius < 130.0 { 18.0 } else { Chip::HEIGHT });
+        let place = |(gap, shift): (f64, f64)| {
+            let anchor = self.center.polar(self.radius + self.width / 2.0 + gap, turn + self.turns(shift));
+            let outwards = self.center.direction(anchor);
+            let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
+            Rect::from_center(anchor + outwards * reach, width, height).moved_into(self.bounds)
+        };
+        let shifts = [0.0, 8.0, -8.0, 16.0, -16.0, 28.0, -28.0, 42.0, -42.0];
+        let gaps = [8.0, 30.0, -height - self.width - 26.0];
+        let mut places = gaps.into_iter().flat_map(|gap| shifts.map(|shift| (gap, shift))).map(place);
+        let free = places.find(|rect| diagram.is_free(rect.inflated(1.5)));
+        let stroke = Style::stroke(chip.tint.stroke(), 1.2);
+        let mut behind = diagram.widgets(None).behind();
+        if let Some(rect) = free {
+            behind.pen().line(point, rect.center(), stroke);
+        }
+        behind.pen().circle(point, (0.38 * self.width).max(3.0), stroke.with_fill(ColorToken::Sheet));
+        if let Some(rect) = free {
+            diagram.widgets(None).chip(rect, chip);
+        }
+    }
+
+    /// Draws a label `depth` pixels inside the ring, as near to the angle `turn` as it fits.
+    fn draw_inner_label(
+        self,
+        diagram: &mut Diagram<'_>,
+        turn: f64,
+        depth: f64,
+        text: &str,
+        style: (TextStyle, ColorToken),
+    ) {
+        let (width, height) = (style.0.width_of(text), 1.2 * f64::from(style.0.size));
+        let place = |(extra, shift): (f64, f64)| {
+            let outwards = self.center.direction(self.center.polar(1.0, turn + self.turns(shift)));
+            let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
+            Rect::from_center(self.center + outwards * (self.radius - depth - extra - reach), width, height)
+        };
+        let nearby = [(0.0, 0.0), (0.0, -14.0), (0.0, 14.0), (16.0, 0.0), (16.0, -28.0)];
+        let is_inside =
+            |rect: &Rect| rect.corners().iter().all(|corner| corner.distance(self.center) < self.radius);
+        if let Some(rect) =
+            nearby.into_iter().map(place).find(|rect| is_inside(rect) && diagram.is_free(*rect))
+        {
+            diagram.widgets(None).text(rect, text, style.0.middle(), style.1);
+        }
+    }
+
+    /// Traces a lookup: from the centre to the key's hash, then clockwise to its owner's position.
+    fn draw_lookup(
+        self,
+        cluster: &Cluster<'_>,
+        diagram: &mut Diagram<'_>,
+        lookup: &KeyLookup,
+        places: &NodePositions,
+    ) {
+        let (placement, turn) = (cluster.placement(), cluster.ownership.turn(lookup.position));
+        let points = placement.points();
+        let mut onwards = points.iter().cycle().skip(placement.successor(lookup.position)).take(points.len());
+        let Some(end) =
+            onwards.find(|point| cluster.members().get(point.node as usize) == Some(&lookup.owner))
+        else {
+            return;
+        };
+        let end_turn = cluster.ownership.turn(end.position);
+        let is_on_ring = places.discs.iter().any(|disc| disc.turn.is_some());
+        let sweep = (end_turn - turn).rem_euclid(1.0)
+            - if is_on_ring { self.turns(places.diameter / 2.0 + 8.0) } else { 0.0 };
+        let depth = self.width + 10.0;
+        let (radius, accent) = (self.radius - depth, Style::stroke(ColorToken::Accent, 1.5));
+        let start = self.center.polar(radius, turn);
+        let mut widgets = diagram.widgets(None).behind();
+        let mut pen = widgets.pen();
+        if is_on_ring {
+            pen.line(self.center.towards(start, 28.0), start, accent.dashed(2.0, 4.0));
+        } else if let Some(owner) = places.center_of(lookup.owner) {
+            pen.line(self.center.polar(radius, end_turn), owner, accent.dashed(2.0, 4.0));
+        }
+        pen.circle(start, 3.5, Style::fill(ColorToken::Accent));
+        if sweep > self.turns(10.0) {
+            let [from, tip] =
+                [turn + sweep - self.turns(8.0), turn + sweep].map(|turn| self.center.polar(radius, turn));
+            pen.arc(self.center, radius, turn, sweep - self.turns(4.0), accent);
+            pen.arrowhead(from, tip, 8.0, 7.0, Style::fill(ColorToken::Accent));
+        }
+        if is_on_ring && self.radius >= 100.0 {
+            let style = (if self.radius < 150.0 { font::BODY } else { NOTE_FONT }, ColorToken::Accent);
+            let hash = fill(diagram, strings::HASH_OF, &[("key", &lookup.name)]);
+            self.draw_inner_label(
+                diagram,
+                turn - self.turns(if self.radius < 150.0 { 42.0 } else { 46.0 }),
+                depth + 8.0,
+                &hash,
+                style,
+            );
+            if sweep > self.turns(40.0) && self.radius >= 150.0 {
+                let text = diagram.localize(strings::CLOCKWISE);
+                self.draw_inner_label(
+                    diagram,
+                    turn + (sweep / 2.0).min(self.turns(70.0)),
+                    depth + 6.0,
+                    text,
+                    style,
+                );
+            }
+        }
+    }
+
+    /// Names the owners of long arcs, so that colour is not the only cue.
+    fn draw_arc_labels(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
+        let depth = self.width / 2.0 + if cluster.is_switched() { 3.0 } else { self.width + 1.0 };
+        for arc in cluster.ownership.arcs().iter().filter(|arc| arc.sweep > self.turns(26.0)) {
+            let owner = cluster.serving(arc.before, arc.after);
+            let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
+            let middle = arc.start + arc.sweep / 2.0;
+            self.draw_inner_label(diagram, middle, depth, &owner.to_string(), (font::CAPTION, color));
+        }
+    }
+
+    /// Labels the arc that changes owner with its new server. Applies only without virtual nodes.
+    fn draw_handover(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
+        let moving = cluster.ownership.arcs().iter().find(|arc| arc.before != arc.after);
+        let Some(arc) = moving.filter(|_| !cluster.is_switched() && self.radius >= 150.0) else { return };
+        let text = fill(diagram, strings::TAKES_ARC, &[("server", &cluster.params.server_name(arc.after))]);
+        let middle = arc.start + arc.sweep / 2.0;
+        self.draw_inner_label(
+            diagram,
+            middle,
+            2.0 * self.width + 10.0,
+            &text,
+            (font::BODY, ColorToken::InkSoft),
+        );
+    }
+}
+
+/// Writes a server's status beside its disc, preferably towards the centre.
+fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingGeometry, server: NodeId) {
+    let Some(disc) = diagram.placement(server).map(|placement| placement.bounds) else { return };
+    let Some((text, color)) = status_remark(cluster.world, cluster.history, server, diagram.lang()) else {
+        return;
+    };
+    let (width, height) = (font::BODY.width_of(&text), 14.0);
+    let inwards = geometry.center - disc.center();
+    let across = Point::new(((disc.width + width) / 2.0 + 3.0).copysign(inwards.x), 0.0);
+    let down = Point::new(0.0, ((disc.height + height) / 2.0 + 2.0).copysign(inwards.y));
+    let offsets = if inwards.x.abs() > inwards.y.abs() {
+        [across, down, down * -1.0]
+    } else {
+        [down, across, down * -1.0]
+    };
+    let mut places =
+        offsets.into_iter().map(|offset| Rect::from_center(disc.center() + offset, width, height));
+    if let Some(rect) = places.find(|rect| geometry.bounds.contains_rect(*rect) && diagram.is_free(*rect)) {
+        diagram.widgets(server).text(rect, &text, font::BODY.middle(), color);
+    }
+}
+
+/// Draws the ring with all nodes in `bounds`.
+pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
+    let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
+    let geometry = RingGeometry::new(bounds, has_names);
+    let on_ring = NodePositions::on_ring(cluster, geometry.center, geometry.radius);
+    let is_on_ring = on_ring.is_some();
+    let places =
+        on_ring.unwrap_or_else(|| NodePositions::inside(cluster, geometry.center, geometry.inner_radius()));
+    places.draw(cluster, diagram, geometry.center);
+    geometry.draw_arcs(cluster, diagram, &places);
+    if has_names {
+        // Placing chips in ring order keeps them where they are when owners change.
+        let mut keys: Vec<&KeyOwners> = cluster.table.keys.iter().collect();
+        sort_by_key(&mut keys, |key| key.rank);
+        for key in keys {
+            geometry.draw_named_key(diagram, key.direction, &cluster.chip(key));
+        }
+    } else {
+        geometry.draw_dots(diagram, cluster.table, &|key| cluster.has_arrived(key));
+    }
+    if let Some(lookup) = cluster.lookup.as_ref().filter(|lookup| !has_names || lookup.key.is_none()) {
+        let direction = Point::default().polar(1.0, cluster.ownership.turn(lookup.position));
+        geometry.draw_named_key(diagram, direction, &lookup.chip());
+    }
+    for disc in &places.discs {
+        draw_status(cluster, diagram, geometry, disc.server);
+    }
+    if let Some(lookup) = &cluster.lookup {
+        geometry.draw_lookup(cluster, diagram, lookup, &places);
+    }
+    if is_on_ring {
+        geometry.draw_handover(cluster, diagram);
+    } else {
+        if geometry.radius >= 120.0 {
+            geometry.draw_arc_labels(cluster, diagram);
+        }
+        if cluster.is_changing() {
+            RingGeometry::draw_flows(diagram, cluster.table, &places);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! The diagram: a hash ring beside each server's keys, or a row of buckets for algorithms without a ring.
+
+mod appearance;
+mod buckets;
+mod cluster;
+mod comparison;
+mod controls;
+mod fields;
+mod hash_ring;
+mod ownership;
+mod panel;
+mod servers;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::ring::{Client, Message, Ring, key_name};
+
+use self::appearance::{client_appearance, key_count, server_appearance};
+use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
+use self::controls::{add_server, remove_server};
+use self::ownership::RingHistory;
+use super::model::RingModel;
+use super::query::{has_ring, newest_view};
+use super::strings::{self, command, setting};
+use super::{Node, World};
+
+/// The height that the ring keeps before the panel below it grows, in pixels.
+const PREFERRED_DIAL_HEIGHT: f64 = 300.0;
+/// The smallest width of the panel beside the ring, in pixels.
+const MIN_PANEL_WIDTH: f64 = 176.0;
+
+impl LabView for RingModel {
+    type History = RingHistory;
+
+    const FORMATTERS: Formatters<Ring> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Ring> = fields::fields;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("v{epoch}");
+
+    /// Returns a server's host name, if it has one, or the name of the only client.
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        match node.params().filter(|params| params.named_servers) {
+            Some(params) if !node.id.is_client() => params.server_name(node.id),
+            _ if node.id.is_client() && world.clients().len() == 1 => strings::CLIENT.get(lang).to_owned(),
+            _ => String::new(),
+        }
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        match node.machine().and_then(Ring::as_client) {
+            Some(client) => client_appearance(client, lang),
+            None if node.id.is_client() => NodeAppearance::default(),
+            None => server_appearance(world, node, lang),
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
+        // No server has a view before the first has booted.
+        let Some(cluster) = Cluster::new(world, history, diagram) else { return diagram.peers() };
+        let mut area = diagram.area();
+        if !has_ring(cluster.params.algorithm) {
+            return buckets::draw(&cluster, diagram, area);
+        }
+        if diagram.settings().choice(setting::COMPARE) == setting::Compare::ModN {
+            return comparison::draw(&cluster, diagram, area);
+        }
+        if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {
+            area = area.centered(1.2 * area.height + 360.0, area.height);
+            panel::draw_beside(
+                &cluster,
+                diagram,
+                area.take_right((0.34 * area.width).clamp(MIN_PANEL_WIDTH, 330.0)),
+            );
+            area.take_right(12.0);
+        } else {
+            let height =
+                (area.height - PREFERRED_DIAL_HEIGHT).min(150.0).max(panel::min_height_below(&cluster));
+            panel::draw_below(&cluster, diagram, area.take_bottom(height));
+        }
+        hash_ring::draw(&cluster, diagram, area);
+    }
+
+    /// Styles a message, with its key in the colour of the server involved. Membership messages and
+    /// acknowledgements are background traffic.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
+        let carrying = |label: &str, key: String, server: NodeId| {
+            MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
+        };
+        let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
+        match message {
+            // Steady client traffic would hide the transfers.
+            Message::Get { .. } | Message::Put { .. } if !has_few_keys && is_rebalancing() => {
+                MessageStyle::background()
+            }
+            Message::Get { key, .. } => carrying("Get", key_name(*key), to),
+            Message::Put { key, .. } => carrying("Put", key_name(*key), to),
+            Message::Transfer { items, .. } => match items[..] {
+                [(key, _)] => carrying("Transfer", key_name(key), to),
+                _ => carrying("", key_count(items.len() as u64, lang), to),
+            },
+            Message::Value { item, .. } | Message::Replicate { item, .. }
+                if strings::is_manual_write(item) =>
+            {
+                carrying(message.into(), item.value.to_string(), from)
+            }
+            Message::Value { .. } if has_few_keys => {
+                let client = world.node(to).and_then(Node::machine).and_then(Ring::as_client);
+                match client.and_then(Client::call) {
+                    Some(call) => carrying("Value", key_name(call.key()), from),
+                    None => MessageStyle::background(),
+                }
+            }
+            Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
+                MessageStyle::labeled(strings::message(message, true))
+            }
+            _ => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let algorithm = self.algorithm;
+        let slider = match algorithm.has_virtual_nodes() {
+            true => (setting::VIRTUAL_NODES, &[1, 2, 3, 5, 10, 20, 50, 100, 200][..]),
+            false => (setting::KEYS, &[12, 100, 500, 2_000, 10_000][..]),
+        };
+        vec![
+            Control::button(strings::ADD_SERVER, add_server(world)),
+            Control::button(
+                strings::REMOVE_SERVER,
+                newest_view(world).and_then(|view| remove_server(world, view)),
+            ),
+            Control { label: setting::LOOK_UP.title, kind: ControlKind::TextField(setting::LOOK_UP.key) },
+            Control::slider(slider.0.title, slider.0.key, slider.1.iter().copied()),
+        ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        newest_view(world).map_or(0, |view| view.version())
+    }
+}

@@ -1,0 +1,198 @@
+//! The owner of every key and arc before and after the latest membership change.
+//!
+//! Nodes forget a change once it completes, so the run's history keeps it for the diagram. The tables are
+//! built when they are first drawn and are shared between snapshots.
+
+use std::sync::{Arc, OnceLock};
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, sort, sort_by_key};
+use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme};
+use faultscope_protocol::ring::{Command, Note, Params, Ring, View, key_name};
+use faultscope_scene::{Point, unit_vector};
+use faultscope_sim::{History, StepKind};
+
+use crate::ring::query::newest_view;
+use crate::ring::{Step, World};
+
+/// The number of arcs above which the ring is sampled, since they would be thinner than two pixels.
+const MAX_ARCS: usize = 600;
+
+/// The history that the diagram records during a run.
+#[derive(Clone, Default)]
+pub(in crate::ring) struct RingHistory {
+    /// The latest membership change, or the current view if there was none or it was aborted.
+    pub(super) ownership: Option<Arc<Ownership>>,
+    /// The key last requested since that change started.
+    pub(super) requested_key: Option<u32>,
+    /// The key that the user last wrote.
+    pub(super) written_key: Option<u32>,
+}
+
+impl History<Ring> for RingHistory {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        match step.command() {
+            // Treat large values as manual writes, since preloaded and workload values are normally smaller.
+            Some(&Command::Put { key, value }) if value >= u64::from(Params::MAX_KEYS) => {
+                self.written_key = Some(key);
+            }
+            Some(&Command::Get { key }) => self.requested_key = Some(key),
+            _ => {}
+        }
+        let may_change_view = self.ownership.is_none()
+            || matches!(step.kind, StepKind::Crash | StepKind::Restart | StepKind::Fault)
+            || step.notes().any(|note| matches!(note, Note::ViewInstalled { .. }));
+        let Some(view) = may_change_view.then(|| newest_view(world)).flatten() else { return };
+        if !self.ownership.as_ref().is_some_and(|known| known.describes(view)) {
+            self.ownership = Some(Arc::new(Ownership::new(view)));
+            self.requested_key = None;
+        }
+    }
+}
+
+/// One key with its owners before and after the change.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct KeyOwners {
+    pub(super) key: u32,
+    /// The key's rank in order of position.
+    pub(super) rank: usize,
+    /// The unit vector from the centre of the ring to the key.
+    pub(super) direction: Point,
+    pub(super) before: NodeId,
+    pub(super) after: NodeId,
+}
+
+impl KeyOwners {
+    pub(super) fn moves(&self) -> bool {
+        self.before != self.after
+    }
+}
+
+/// The owners of all preloaded keys under one placement algorithm.
+pub(super) struct KeyTable {
+    /// The keys, grouped by `(after, before)` so that dots of the same style are drawn together.
+    pub(super) keys: Vec<KeyOwners>,
+    /// The number of keys for each pair `(before, after)` of owners.
+    pub(super) counts: VecMap<(NodeId, NodeId), u64>,
+}
+
+impl KeyTable {
+    fn new(mut keys: Vec<KeyOwners>) -> Self {
+        sort_by_key(&mut keys, |key| (key.moves(), key.after, key.before, key.rank));
+        let mut counts = VecMap::new();
+        for key in &keys {
+            *counts.entry((key.before, key.after)).or_default() += 1;
+        }
+        Self { keys, counts }
+    }
+
+    /// Counts the keys whose owners `(before, after)` satisfy `include`.
+    pub(super) fn count(&self, include: &dyn Fn(NodeId, NodeId) -> bool) -> u64 {
+        self.counts
+            .iter()
+            .filter(|((before, after), _)| include(*before, *after))
+            .map(|(_, count)| count)
+            .sum()
+    }
+
+    /// Counts the keys that change owner.
+    pub(super) fn moved(&self) -> u64 {
+        self.count(&|before, after| before != after)
+    }
+}
+
+/// A range of the ring with its owners before and after the change. Angles are turns clockwise from the top.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ArcOwners {
+    pub(super) start: f64,
+    pub(super) sweep: f64,
+    pub(super) before: NodeId,
+    pub(super) after: NodeId,
+}
+
+/// The key and arc ownership tables of one view. Without a pending change, owners are the same before and after.
+pub(super) struct Ownership {
+    pub(super) view: Arc<View>,
+    keys: OnceLock<KeyTable>,
+    keys_under_mod_n: OnceLock<KeyTable>,
+    arcs: OnceLock<Vec<ArcOwners>>,
+}
+
+impl Ownership {
+    fn new(view: &Arc<View>) -> Self {
+        let (keys, keys_under_mod_n, arcs) = Default::default();
+        Self { view: view.clone(), keys, keys_under_mod_n, arcs }
+    }
+
+    /// Returns whether `view` is a phase or the result of the same change.
+    fn describes(&self, view: &View) -> bool {
+        view.members_next() == self.view.members_next()
+            && (view.change().is_none() || view.members() == self.view.members())
+    }
+
+    /// Converts a position to turns. Positions of algorithms without a ring are taken as 64-bit hashes.
+    pub(super) fn turn(&self, position: u64) -> f64 {
+        position as f64 / (1_u128 << self.ring_bits()) as f64
+    }
+
+    fn ring_bits(&self) -> u32 {
+        self.view.placement().scheme().algorithm.ring_bits().unwrap_or(u64::BITS)
+    }
+
+    /// Returns the owners of the preloaded keys.
+    pub(super) fn keys(&self, params: &Params) -> &KeyTable {
+        self.keys.get_or_init(|| {
+            let view = &self.view;
+            let mut ordered: Vec<(u64, u32)> =
+                params.key_ids().map(|key| (view.position(key), key)).collect();
+            sort(&mut ordered);
+            let owners = |(rank, (position, key))| {
+                let (before, after) = (*view.replicas(key).first()?, *view.replicas_next(key).first()?);
+                Some(KeyOwners { key, rank, direction: unit_vector(self.turn(position)), before, after })
+            };
+            KeyTable::new(ordered.into_iter().enumerate().filter_map(owners).collect())
+        })
+    }
+
+    /// Returns the owners that the same keys would have on the same servers under `hash(key) mod N`.
+    pub(super) fn keys_under_mod_n(&self, params: &Params) -> &KeyTable {
+        self.keys_under_mod_n.get_or_init(|| {
+            let scheme = PlacementScheme { hashed_keys: true, ..PlacementScheme::new(Algorithm::ModN) };
+            let owners = |known: &KeyOwners| {
+                let hash = scheme.position(&key_name(known.key), 0);
+                let owner =
+                    |nodes: &[NodeId]| nodes.get(hash.checked_rem(nodes.len() as u64)? as usize).copied();
+                let (before, after) = (owner(self.view.members())?, owner(self.view.members_next())?);
+                Some(KeyOwners { before, after, ..*known })
+            };
+            KeyTable::new(self.keys(params).keys.iter().filter_map(owners).collect())
+        })
+    }
+
+    /// Returns the arcs in clockwise order. Each ends at a virtual node, unless there are too many to draw.
+    pub(super) fn arcs(&self) -> &[ArcOwners] {
+        self.arcs.get_or_init(|| {
+            let (old, new) = (self.view.placement(), self.view.placement_next());
+            let mut ends: Vec<u64> =
+                old.points().iter().chain(new.points()).map(|point| point.position).collect();
+            sort(&mut ends);
+            ends.dedup();
+            if ends.len() > MAX_ARCS {
+                let end = |sample: u128| (((sample << self.ring_bits()) - 1) / MAX_ARCS as u128) as u64;
+                ends = (1..=MAX_ARCS as u128).map(end).collect();
+            }
+            // An arc belongs to the server of its virtual node, even if that is full and its keys overflow.
+            let owner = |placement: &Placement, members: &[NodeId], position: u64| {
+                members.get(placement.points().get(placement.successor(position))?.node as usize).copied()
+            };
+            let mut start = ends.last().map_or(0.0, |&last| self.turn(last) - 1.0);
+            let arc = |&end: &u64| {
+                let sweep = self.turn(end) - start;
+                let start = std::mem::replace(&mut start, self.turn(end));
+                let before = owner(old, self.view.members(), end)?;
+                Some(ArcOwners { start, sweep, before, after: owner(new, self.view.members_next(), end)? })
+            };
+            ends.iter().filter_map(arc).collect()
+        })
+    }
+}

@@ -1,0 +1,326 @@
+//! The statistics panel: how many keys the latest change moved, and which keys each server holds.
+
+use std::cmp::Ordering;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, font};
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_protocol::ring::{Phase, key_name};
+use faultscope_scene::{ColorToken, Icon, Rect, Style};
+
+use super::cluster::{Cluster, ServerLoad, fill, tint};
+use super::ownership::KeyOwners;
+use crate::ring::query::has_load_bound;
+use crate::ring::strings::{self, setting};
+
+/// The height of [`draw_summary`], in pixels.
+pub(super) const SUMMARY_HEIGHT: f64 = 44.0;
+const REMARK_HEIGHT: f64 = 16.0;
+/// The smallest height of a line of chips, including its gap, in pixels.
+const MIN_LINE_PITCH: f64 = 18.0;
+/// The number of servers in one line of [`draw_counts`].
+const COUNTS_PER_LINE: usize = 4;
+const DELTA_WIDTH: f64 = 50.0;
+
+/// Draws the full panel in a tall rectangle.
+pub(super) fn draw_beside(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    rect = rect.centered(rect.width, 480.0);
+    draw_headline(cluster, diagram, rect.take_top(48.0));
+    let mut lines = rect.take_top(if diagram.is_short() { 2.0 } else { 3.0 } * REMARK_HEIGHT + 4.0);
+    for (remark, color) in remarks(cluster, diagram, lines.width) {
+        diagram.widgets(None).text(lines.take_top(REMARK_HEIGHT), &remark, font::BODY, color);
+    }
+    draw_phases(cluster, diagram, rect.take_bottom(24.0));
+    rect.take_bottom(8.0);
+    let heading = rect.take_top(18.0);
+    let has_chips = draw_servers(cluster, diagram, rect);
+    let title = diagram.localize(if has_chips { strings::KEYS_STORED } else { strings::KEYS_OWNED });
+    diagram.widgets(None).text(heading, title, font::CAPTION.bold(), ColorToken::Quiet);
+}
+
+/// Returns the height that [`draw_below`] needs to show every server's key count, in pixels.
+pub(super) fn min_height_below(cluster: &Cluster<'_>) -> f64 {
+    SUMMARY_HEIGHT + 1.0 + MIN_LINE_PITCH * cluster.loads().len().div_ceil(COUNTS_PER_LINE) as f64
+}
+
+/// Draws the panel in a wide, low rectangle.
+pub(super) fn draw_below(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    draw_summary(cluster, diagram, rect.take_top(SUMMARY_HEIGHT));
+    let loads = cluster.loads();
+    if rect.height >= 15.0 * loads.len().div_ceil(2) as f64 {
+        draw_servers(cluster, diagram, rect);
+    } else {
+        draw_counts(cluster, diagram, rect, &loads);
+    }
+}
+
+/// Draws each server's key count as a chip in its colour, with the effect of the latest change if that fits.
+fn draw_counts(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
+    let lines = loads.len().div_ceil(COUNTS_PER_LINE);
+    for (index, load) in loads.iter().enumerate() {
+        let line = rect.row(index / COUNTS_PER_LINE, lines, 0.0).centered(rect.width, MIN_LINE_PITCH - 2.0);
+        let cell = line.column(index % COUNTS_PER_LINE, COUNTS_PER_LINE, 3.0);
+        let count = format!("{}: {}", cluster.params.server_name(load.server), format_thousands(load.held));
+        let full = format!("{count} ({})", format_delta(load));
+        let has_delta = load.gained != load.lost && font::CAPTION.width_of(&full) <= cell.width;
+        let state = match () {
+            () if is_over_bound(cluster, diagram, load) => ChipState::Lost,
+            () if cluster.is_down(load.server) => ChipState::Absent,
+            () if load.awaited > 0 => ChipState::Pending,
+            () => ChipState::Stored,
+        };
+        let chip = Chip::new(if has_delta { full } else { count }, tint(load.server)).with_state(state);
+        diagram.widgets(None).chip(cell, &chip);
+    }
+}
+
+/// Formats the effect of the latest change on a server's key count.
+fn format_delta(load: &ServerLoad) -> String {
+    match load.gained.cmp(&load.lost) {
+        Ordering::Greater => format!("+{}", format_thousands(load.gained - load.lost)),
+        Ordering::Less => format!("−{}", format_thousands(load.lost - load.gained)),
+        Ordering::Equal => "±0".to_owned(),
+    }
+}
+
+/// Returns the largest number of keys that a server may own, if the algorithm limits it.
+fn load_bound(cluster: &Cluster<'_>) -> Option<u64> {
+    let (keys, members) = (u64::from(cluster.params.key_count()), cluster.members().len() as u64);
+    has_load_bound(cluster.params.algorithm).then(|| cluster.params.scheme().bound(keys, members))
+}
+
+fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &ServerLoad) -> bool {
+    load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.violation("within-bound").is_some()
+}
+
+/// Draws the headline and as many remarks as fit on one line.
+pub(super) fn draw_summary(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect) {
+    let mut line = rect.take_bottom(REMARK_HEIGHT);
+    draw_headline(cluster, diagram, rect);
+    for (index, (remark, color)) in remarks(cluster, diagram, line.width).into_iter().enumerate() {
+        if index == 0 || font::BODY.width_of(&remark) <= line.width {
+            let width = diagram.widgets(None).text(line, &remark, font::BODY, color);
+            line.take_left(width + 10.0);
+        }
+    }
+}
+
+fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let all = format_thousands(u64::from(cluster.params.key_count()));
+    let (figure, caption) = if cluster.has_change() {
+        let moved = format_thousands(cluster.table.moved());
+        let caption = if cluster.is_changing() { strings::KEYS_MOVE } else { strings::KEYS_MOVED };
+        (
+            fill(diagram, strings::SOME_OF_ALL, &[("count", &moved), ("all", &all)]),
+            fill(diagram, caption, &[]),
+        )
+    } else {
+        let count = cluster.members().len();
+        let caption = if count == 1 { strings::ON_ONE_SERVER } else { strings::ON_SERVERS };
+        (all, fill(diagram, caption, &[("count", &count.to_string())]))
+    };
+    diagram.widgets(None).headline(rect, &figure, &caption, Tint::Neutral);
+}
+
+/// Returns the remarks below the headline, most important first, for lines that are `width` pixels wide.
+fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(String, ColorToken)> {
+    let mut remarks = Vec::new();
+    let counted = |text, count: u64| fill(diagram, text, &[("count", &format_thousands(count))]);
+    let fitting = |full, short, count| {
+        Some(counted(full, count))
+            .filter(|text| font::BODY.width_of(text) <= width)
+            .unwrap_or_else(|| counted(short, count))
+    };
+    if let Some(lookup) = &cluster.lookup {
+        let server = cluster.params.server_name(lookup.owner);
+        let values = [("key", lookup.name.as_str()), ("server", &server)];
+        if lookup.is_violation {
+            remarks.push((fill(diagram, strings::TOO_FEW_REPLICAS, &values[..1]), ColorToken::Danger));
+        } else if !diagram.settings().free_text(setting::LOOK_UP).is_empty() {
+            remarks.push((fill(diagram, strings::BELONGS_TO, &values), ColorToken::Accent));
+        }
+    }
+    if cluster.is_switched() && !cluster.absent.is_empty() {
+        remarks.push((
+            fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, cluster.absent.len() as u64),
+            ColorToken::Danger,
+        ));
+    }
+    let view = &cluster.ownership.view;
+    let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
+    let needless = cluster.table.count(&|before, after| before != after && stays(before) && stays(after));
+    if needless > 0 {
+        let is_violation = diagram.violation("only-what-must").is_some();
+        let color = if is_violation { ColorToken::Danger } else { ColorToken::InkSoft };
+        remarks.push((counted(strings::NEEDLESS_MOVES, needless), color));
+    }
+    let has_virtual_nodes = cluster.params.algorithm.has_virtual_nodes() && cluster.params.virtual_nodes > 1;
+    // Virtual nodes even out the shares of the ring, which the counts of a dozen keys cannot show.
+    if has_virtual_nodes && cluster.has_few_keys() {
+        let (low, high) = cluster.share_range_percent();
+        let values = [("low", &*low.to_string()), ("high", &*high.to_string())];
+        remarks.push((fill(diagram, strings::RING_SHARES, &values), ColorToken::Ink));
+        remarks.push((fill(diagram, strings::FEW_KEYS, &[]), ColorToken::InkSoft));
+    }
+    if cluster.has_change() && cluster.params.algorithm.copies_first() {
+        let moved = cluster.ownership.keys_under_mod_n(cluster.params).moved();
+        remarks.push((fitting(strings::MOD_N_WOULD_MOVE, strings::MOD_N_MOVES, moved), ColorToken::InkSoft));
+    }
+    if has_virtual_nodes {
+        let count = u64::from(cluster.params.virtual_nodes);
+        remarks.push((counted(strings::VIRTUAL_NODES_EACH, count), ColorToken::InkSoft));
+    }
+    remarks
+}
+
+/// Draws the phases of rebalancing, unless reads switch at once.
+pub(super) fn draw_phases(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let has_old_copy = |key: &KeyOwners| {
+        key.moves()
+            && !cluster.is_down(key.before)
+            && cluster.stores(key.before, key.key)
+            && !cluster.view.replicas(key.key).contains(&key.before)
+    };
+    let current = match cluster.view.change().map(|change| change.phase) {
+        _ if !cluster.has_change() || !cluster.params.algorithm.copies_first() => return,
+        Some(Phase::Move) => return,
+        Some(Phase::Copy) => 0,
+        Some(Phase::Switch) => 1,
+        None if cluster.table.keys.iter().any(has_old_copy) => 2,
+        None => 3,
+    };
+    let names = match rect.width >= 250.0 {
+        true => [strings::PHASE_COPY, strings::PHASE_SWITCH, strings::PHASE_DELETE],
+        false => [strings::PHASE_COPY_SHORT, strings::PHASE_SWITCH_SHORT, strings::PHASE_DELETE_SHORT],
+    };
+    let names = names.map(|name| diagram.localize(name));
+    diagram.widgets(None).phases(rect, &names, Some(current));
+}
+
+/// Draws one row per server, with named keys if they fit and otherwise with bars. Returns whether they fit.
+fn draw_servers(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) -> bool {
+    let loads = cluster.loads();
+    let has_chips = cluster.has_few_keys() && draw_key_rows(cluster, diagram, rect, &loads);
+    if !has_chips {
+        draw_bars(cluster, diagram, rect, &loads);
+    }
+    has_chips
+}
+
+/// Returns a chip for each key that a server stores, awaits or has just handed off.
+fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
+    let chip = |key: &KeyOwners| {
+        let state = match cluster.stores(server, key.key) {
+            true if key.moves() && key.after == server => ChipState::Emphasized,
+            true => ChipState::Stored,
+            false if key.after == server && cluster.is_switched() => ChipState::Lost,
+            false if key.after == server => ChipState::Pending,
+            false if key.before == server => ChipState::Absent,
+            false => return None,
+        };
+        // A secondary replica keeps the colour of its owner.
+        let is_owner = [key.before, key.after].contains(&server);
+        let owner = if is_owner { server } else { cluster.serving(key.before, key.after) };
+        Some(Chip::new(key_name(key.key), tint(owner)).with_state(state))
+    };
+    cluster.table.keys.iter().filter_map(chip).collect()
+}
+
+fn name_width(cluster: &Cluster<'_>, loads: &[ServerLoad]) -> f64 {
+    let width = |load: &ServerLoad| font::BODY.bold().width_of(&cluster.params.server_name(load.server));
+    loads.iter().map(width).fold(0.0, f64::max) + 6.0
+}
+
+/// Draws a server's name and the effect of the latest change at the ends of `row`, and returns the rest.
+fn draw_row_ends(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut row: Rect,
+    load: &ServerLoad,
+    width: f64,
+) -> Rect {
+    let color = if cluster.is_down(load.server) { ColorToken::Danger } else { ColorToken::Ink };
+    let mut widgets = diagram.widgets(None);
+    widgets.text(row.take_left(width), &cluster.params.server_name(load.server), font::BODY.bold(), color);
+    let delta = if cluster.has_change() { format_delta(load) } else { String::new() };
+    let is_unchanged = load.gained == load.lost;
+    let (font, color) =
+        if is_unchanged { (font::BODY, ColorToken::Quiet) } else { (font::TITLE, ColorToken::Ink) };
+    widgets.text(row.take_right(delta_width(cluster)), &delta, font.end(), color);
+    row
+}
+
+fn delta_width(cluster: &Cluster<'_>) -> f64 {
+    if cluster.has_few_keys() { 0.5 * DELTA_WIDTH } else { DELTA_WIDTH }
+}
+
+fn draw_key_rows(
+    cluster: &Cluster<'_>,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    loads: &[ServerLoad],
+) -> bool {
+    let rows: Vec<Vec<Chip>> = loads.iter().map(|load| stored_chips(cluster, load.server)).collect();
+    let name_width = name_width(cluster, loads);
+    let chip_width =
+        rows.iter().flatten().map(|chip| font::CAPTION.width_of(&chip.label)).fold(Chip::HEIGHT, f64::max);
+    let fitting = ((rect.width - name_width - delta_width(cluster) + 3.0) / (chip_width + 4.0)) as usize;
+    let columns = if rect.height > rect.width / 2.0 { fitting.clamp(1, 3) } else { fitting.clamp(1, 6) };
+    let lines_of = |chips: &Vec<Chip>| chips.len().div_ceil(columns).max(1);
+    let lines = rows.iter().map(lines_of).sum::<usize>() as f64;
+    let pitch = (rect.height / lines).min(26.0);
+    if pitch < MIN_LINE_PITCH {
+        return false;
+    }
+    let padding = ((rect.height - lines * pitch) / loads.len() as f64).min(26.0);
+    for (load, chips) in loads.iter().zip(&rows) {
+        let outer = rect.take_top(lines_of(chips) as f64 * pitch + padding);
+        if padding >= 8.0 {
+            let rule = Style::stroke(ColorToken::Hair, 1.0);
+            diagram.widgets(None).pen().line(outer.at(0.0, 0.0), outer.at(1.0, 0.0), rule);
+        }
+        let first = Rect { height: pitch, ..outer.inset(0.0, padding / 2.0) };
+        let line = draw_row_ends(cluster, diagram, first, load, name_width).inset(0.0, 1.5);
+        for (index, chip) in chips.iter().enumerate() {
+            let line = Rect { y: line.y + (index / columns) as f64 * pitch, ..line };
+            diagram.widgets(None).chip(line.column(index % columns, columns, 3.0), chip);
+        }
+    }
+    true
+}
+
+fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads: &[ServerLoad]) {
+    let columns = if rect.height < 16.0 * loads.len() as f64 && rect.width >= 300.0 { 2 } else { 1 };
+    let lines = loads.len().div_ceil(columns).max(1);
+    let rect = Rect { height: rect.height.min(42.0 * lines as f64), ..rect };
+    if rect.height < 7.0 * lines as f64 {
+        return;
+    }
+    let bound = load_bound(cluster);
+    // The scale covers both sides of a change, so that it is constant while keys move.
+    let peak = |load: &ServerLoad| {
+        cluster.table.count(&|before, after| before == load.server || after == load.server)
+    };
+    let full = loads.iter().map(peak).chain(bound).max().unwrap_or(0).max(1) as f64;
+    let name_width = name_width(cluster, loads);
+    for (index, load) in loads.iter().enumerate() {
+        let row = rect.column(index / lines, columns, 14.0).row(index % lines, lines, 0.0);
+        let mut track = draw_row_ends(cluster, diagram, row, load, name_width);
+        let is_over = is_over_bound(cluster, diagram, load);
+        let mut widgets = diagram.widgets(None);
+        let color = if is_over { ColorToken::Danger } else { ColorToken::InkSoft };
+        widgets.text(track.take_right(38.0), &format_thousands(load.held), font::BODY.end(), color);
+        let bar = track.centered(track.width, (track.height - 4.0).min(14.0));
+        let (held, awaited) = (load.held as f64 / full, load.awaited as f64 / full);
+        widgets.bar(bar, held, awaited, tint(load.server));
+        if cluster.is_down(load.server) && load.held > 0 {
+            widgets.pen().rect(Rect { width: bar.width * held, ..bar }, 2.0, Style::down());
+        }
+        if let Some(bound) = bound {
+            widgets.marker(bar, bar.at(bound as f64 / full, 0.0).x, color);
+        }
+        if is_over {
+            widgets.badge(bar.at(0.85 * held, 0.5), Icon::Cross, ColorToken::Danger);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! What the variants assume of faults, settings and commands, and how long they take to settle.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{
+    Assumptions, CommandConstraint, Correctness, LabFault, MIN_SETTLE_TIME_US, SettingConstraint,
+};
+use faultscope_protocol::saga::{CoordinationStyle, PAYMENT, SELLER, price};
+use faultscope_sim::FaultKind;
+
+use super::Node;
+use super::model::SagaModel;
+use super::strings::{self, command_name, setting};
+
+/// Allows every crash-recovery fault: money in transit may be delayed but eventually arrives.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::CRASH_RECOVERY,
+    max_down_percent: 100,
+    other: &[strings::ALL_COME_BACK, strings::CAN_BE_UNDONE],
+};
+
+/// Without compensation, no later step may be rejected.
+pub(super) const OUTBOX_ASSUMPTIONS: Assumptions =
+    Assumptions { other: &[strings::ALL_COME_BACK, strings::NOBODY_REFUSES], ..ASSUMPTIONS };
+
+impl LabAssumptions for SagaModel {
+    /// Allows for a rollback, which visits every service twice, with a retry at each step.
+    fn settle_time_us(&self, settings: &Settings) -> u64 {
+        let steps = 2 * (settings.number(setting::SELLERS) + 2);
+        (2 * steps * (settings.number(setting::RETRY_US) + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
+    }
+
+    fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
+        match self.style {
+            CoordinationStyle::Tcc => &[SettingConstraint {
+                description: strings::LONG_TRY_TIMEOUT,
+                holds: |settings| settings.number(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
+            }],
+            CoordinationStyle::Outbox => &[
+                SettingConstraint {
+                    description: strings::ENOUGH_SEATS,
+                    holds: |settings| settings.number(setting::SEATS) >= affordable_trips(settings),
+                },
+                SettingConstraint {
+                    description: strings::ENOUGH_ROOMS,
+                    holds: |settings| settings.number(setting::ROOMS) >= affordable_trips(settings),
+                },
+            ],
+            CoordinationStyle::Orchestrated | CoordinationStyle::Choreographed => &[],
+        }
+    }
+
+    fn command_constraints(&self) -> &'static [CommandConstraint] {
+        match self.style {
+            CoordinationStyle::Outbox => &[CommandConstraint {
+                command: command_name::PLACES,
+                description: strings::STOCK_UNCHANGED,
+                holds: |_, _| false,
+            }],
+            _ => &[],
+        }
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let can_compensate = matches!(node.role(), PAYMENT | SELLER);
+        can_compensate.then(|| LabFault::unrepaired("fail.2")).into_iter().collect()
+    }
+}
+
+fn affordable_trips(settings: &Settings) -> u64 {
+    settings.number(setting::MONEY) / price(settings.number(setting::SELLERS) as u16) as u64
+}

@@ -1,0 +1,126 @@
+//! The model: settings, cluster, commands and workload.
+
+use std::sync::Arc;
+
+use faultscope_core::{Environment, NodeId};
+use faultscope_framework::lab::ClusterSpec;
+use faultscope_framework::lab::model::{LabAssumptions, LabModel, TypedCluster};
+use faultscope_framework::lab::request_liveness::StallReason;
+use faultscope_framework::lab::schema::{
+    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine_settings,
+};
+use faultscope_protocol::saga::{Command, CoordinationStyle, ORDERS, PAYMENT, Params, Rule, SELLER, Saga};
+use faultscope_sim::{ParseCommandError, Property, TypedFactory};
+
+use super::strings::{self, argument, command, command_name, setting};
+use super::{World, properties, query};
+
+pub(super) struct SagaModel {
+    pub(super) style: CoordinationStyle,
+}
+
+const MAX_STOCK: u64 = 99;
+
+const STOCK_ARGUMENTS: &[Argument] =
+    &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 0 })];
+const FAIL_ARGUMENTS: &[Argument] =
+    &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 2 })];
+
+const COMMANDS: &[CommandSchema] = &[
+    command::BOOK.targeting(CommandTarget::Client, &[]),
+    command::RETURN.targeting(CommandTarget::Client, &[]),
+    command::READ.targeting(CommandTarget::Server, &[]),
+    command::PLACES.targeting(CommandTarget::Role(SELLER), STOCK_ARGUMENTS),
+    command::FAIL.targeting(CommandTarget::Server, FAIL_ARGUMENTS),
+];
+
+fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
+    let parsed = ParsedCommand::parse(COMMANDS, tokens)?;
+    Ok(match parsed.name {
+        command_name::BOOK => Command::Book,
+        command_name::RETURN => Command::Return,
+        command_name::READ => Command::Read,
+        command_name::PLACES => Command::Places { count: parsed.number(0) as u32 },
+        _ => Command::Fail { count: parsed.number(0) as u32 },
+    })
+}
+
+/// Alternates bookings and returns so that the money never runs out.
+fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
+    if number.is_multiple_of(2) { Command::Book } else { Command::Return }
+}
+
+impl LabModel for SagaModel {
+    type Machine = Saga;
+
+    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+
+    fn settings(&self) -> Vec<Setting> {
+        let defaults = Params::default();
+        let mut settings = vec![
+            setting::SELLERS.number(1..=4, u64::from(defaults.sellers)),
+            setting::MONEY.number(0..=1_000_000, defaults.money as u64),
+            setting::SEATS.number(0..=MAX_STOCK, defaults.seats as u64),
+            setting::ROOMS.number(0..=MAX_STOCK, defaults.rooms as u64),
+            setting::CLIENTS.number(0..=4, 3),
+            setting::ORDERS.number(0..=1_000_000, 1_000_000),
+            setting::THINK_US.range((10_000, 40_000)),
+            setting::RETRY_US.micros(defaults.retry_us),
+        ];
+        if self.style == CoordinationStyle::Tcc {
+            settings.push(setting::TRY_TIMEOUT_US.micros(defaults.try_timeout_us));
+        }
+        if self.style == CoordinationStyle::Orchestrated {
+            settings.push(setting::STEP_TIMEOUT_US.micros(0).within(0..=MAX_DURATION_US));
+        }
+        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
+        settings.extend(engine_settings((5_000, 15_000), (1_000, 3_000)));
+        settings
+    }
+
+    fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Saga> {
+        let defaults = Params::default();
+        let sellers = settings.number(setting::SELLERS) as u16;
+        let params = Params {
+            style: self.style,
+            without: settings.disabled_rule_mask(),
+            sellers,
+            money: settings.number(setting::MONEY) as i32,
+            seats: settings.number(setting::SEATS) as i32,
+            rooms: settings.number(setting::ROOMS) as i32,
+            retry_us: settings.number(setting::RETRY_US),
+            try_timeout_us: match self.style {
+                CoordinationStyle::Tcc => settings.number(setting::TRY_TIMEOUT_US),
+                _ => defaults.try_timeout_us,
+            },
+            step_timeout_us: match self.style {
+                CoordinationStyle::Orchestrated => {
+                    Some(settings.number(setting::STEP_TIMEOUT_US)).filter(|&timeout_us| timeout_us > 0)
+                }
+                _ => None,
+            },
+        };
+        let factory = TypedFactory {
+            params: Arc::new(params),
+            workload: Some(settings.workload(
+                5_000..25_000,
+                setting::THINK_US,
+                settings.number(setting::ORDERS),
+                next_command,
+            )),
+            parse_command,
+        };
+        let roles = [(1, ORDERS), (1, PAYMENT), (sellers, SELLER)];
+        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+    }
+
+    fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
+        let order = query::newest_open_order(query::order_service(world)?)?;
+        Some(StallReason::new(strings::NOT_ENDED, &[("order", &order)]))
+    }
+
+    fn properties(&self, settings: &Settings) -> Vec<Property> {
+        properties::all(self.style, self.settle_time_us(settings))
+    }
+}

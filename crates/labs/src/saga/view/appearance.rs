@@ -1,0 +1,69 @@
+//! The summaries shown outside the diagram. The tint identifies the order.
+
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::saga::{Order, OrderService, Params, Service, StepAction};
+
+use crate::saga::strings::{self, dollars};
+use crate::saga::{World, query};
+
+/// Summarises the order service and returns its newest open order.
+pub(super) fn describe_orders(
+    appearance: &mut NodeAppearance,
+    params: &Params,
+    orders: &OrderService,
+    lang: Lang,
+) -> Option<Order> {
+    if !query::is_event_driven(params.style) {
+        appearance.outline = Outline::Thick;
+    }
+    let order = query::newest_open_order(orders)?;
+    let progress = orders.open.get(&order)?;
+    let step = query::pending_step(params, order, progress);
+    let total = params.steps(order).len();
+    let text = match progress.action {
+        StepAction::Execute => strings::REQUESTS_STEP,
+        StepAction::Compensate => strings::COMPENSATES_STEP,
+        StepAction::Try => strings::RESERVED_COUNT,
+        StepAction::Confirm => strings::CONFIRMED_COUNT,
+        StepAction::Cancel => strings::CANCELLED_COUNT,
+        StepAction::Publish => strings::WAITS_FOR_EVENTS,
+    };
+    let [step, done, all] =
+        [step.unwrap_or(0), total - progress.pending.len(), total].map(|count| count.to_string());
+    appearance.remark = text.fill(lang, &[("step", &step), ("done", &done), ("all", &all)]);
+    if progress.action.is_rollback() {
+        appearance.severity = Severity::Warn;
+    }
+    Some(order)
+}
+
+/// Summarises a service and returns the open order that it last acted on.
+pub(super) fn describe_service(
+    appearance: &mut NodeAppearance,
+    world: World<'_>,
+    service: &Service,
+    lang: Lang,
+) -> Option<Order> {
+    let text = if service.is_seller { strings::BALANCE_AND_STOCK } else { strings::BALANCE };
+    appearance.remark =
+        text.fill(lang, &[("balance", &dollars(service.balance)), ("stock", &service.stock.to_string())]);
+    appearance.remark_is_input = true;
+    // A reservation that outlives its order is never released.
+    if service.holds.iter().any(|&order| !query::is_open(world, order)) {
+        appearance.severity = Severity::Danger;
+    } else if service.failures > 0 {
+        appearance.severity = Severity::Warn;
+    }
+    let last = service.entries.last().map(|entry| entry.order);
+    service.holds.last().copied().or(last).filter(|&order| query::is_open(world, order))
+}
+
+/// Offset, among the eight tints, between equal order numbers of consecutive clients.
+pub(super) const TINT_SHIFT: u64 = 3;
+
+/// Encodes an order as a non-zero timeline epoch, which selects its tint.
+pub(super) fn order_epoch(order: Order) -> u64 {
+    let client = u64::from(order.client.number()) - 1;
+    (client << 32) + u64::from(order.number) + TINT_SHIFT * client
+}

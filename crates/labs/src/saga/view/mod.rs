@@ -1,0 +1,299 @@
+//! The diagram: the order service with the steps and compensations of one order, above the services with their
+//! ledgers and the total. Without an orchestrator, the arrows join the services instead.
+
+mod appearance;
+mod fields;
+mod history;
+mod service;
+mod steps;
+#[cfg(test)]
+mod tests;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::saga::{
+    CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
+};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
+
+use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
+use self::history::{OrderHistory, OrderRecord};
+use super::model::SagaModel;
+use super::query::{self, MoneyBreakdown};
+use super::strings::{self, command, command_name, dollars, signed_dollars};
+use super::{Node, World};
+
+/// The colour of an order's steps.
+const FORWARD: Tint = Tint::owner(0);
+/// The colour of compensations and cancellations.
+const BACKWARD: Tint = Tint::owner(1);
+
+impl LabView for SagaModel {
+    type History = OrderHistory;
+
+    const FORMATTERS: Formatters<Saga> =
+        Formatters::new(strings::message, strings::note, command, strings::reply);
+    const STATE: StateFn<Saga> = fields::state;
+    /// Formats the order ID encoded by [`order_epoch`].
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| {
+        let client = epoch >> 32;
+        format!("c{}.{}", client + 1, (epoch & u64::from(u32::MAX)).saturating_sub(TINT_SHIFT * client))
+    };
+
+    /// Returns a node's name. Travellers are numbered if there are several.
+    fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        let name = match node.id.number() {
+            _ if node.id.is_client() && world.clients().len() > 1 => strings::NUMBERED_TRAVELLER,
+            _ if node.id.is_client() => strings::TRAVELLER,
+            1 => strings::ORDER_SERVICE,
+            2 => strings::PAYMENT,
+            3 => strings::AIRLINE,
+            4 => strings::HOTEL,
+            5 => strings::CAR_RENTAL,
+            _ => strings::TOUR_OPERATOR,
+        };
+        name.fill(lang, &[("number", &node.id.number().to_string())])
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let mut appearance = NodeAppearance::default();
+        let order = match (node.machine(), node.params()) {
+            (Some(Saga::Orders(orders)), Some(params)) => {
+                describe_orders(&mut appearance, params, orders, lang)
+            }
+            (Some(Saga::Service(service)), _) => describe_service(&mut appearance, world, service, lang),
+            (Some(Saga::Client(client)), _) => {
+                let text = if client.trips == 1 { strings::ONE_TRIP } else { strings::TRIPS };
+                appearance.remark = text.fill(lang, &[("count", &client.trips.to_string())]);
+                appearance.remark_is_input = true;
+                client.open
+            }
+            _ => None,
+        };
+        if let Some(order) = order {
+            appearance.epoch = order_epoch(order);
+            appearance.epoch_label = order.to_string();
+        }
+        appearance
+    }
+
+    fn draw(&self, world: World<'_>, history: &OrderHistory, diagram: &mut Diagram<'_>) {
+        let Some(params) = world.params() else { return };
+        let (is_wide, is_short) = (diagram.is_wide(), diagram.is_short());
+        let is_event_driven = query::is_event_driven(params.style);
+        let services: Vec<Node<'_>> = world.servers().skip(1).collect();
+        let focus = history.focus();
+
+        let mut area = diagram.area().centered(1_000.0, 560.0);
+        let footer = area.take_bottom(if is_short { 18.0 } else { 24.0 });
+        area.take_bottom(if is_short { 4.0 } else { 10.0 });
+        let mut top =
+            area.take_top(if is_event_driven { 84.0 } else { (0.32 * area.height).clamp(96.0, 150.0) });
+        let mut row = area.take_bottom((area.height - if is_short { 44.0 } else { 76.0 }).min(210.0));
+        let margin = match world.clients().len() {
+            0 => 0.0,
+            _ if is_wide => (0.19 * top.width).min(170.0),
+            _ => 0.19 * top.width,
+        };
+        let clients = top.take_left(margin).take_left((0.75 * margin).min(84.0));
+        if is_event_driven {
+            top = top.centered(300.0_f64.min(top.width - 16.0), 44.0);
+        } else if is_wide && services.len() <= 3 {
+            // Each service stands below its step.
+            row.take_left(margin);
+        }
+
+        draw_clients(diagram, clients, world);
+        let mut style = diagram.node_style(ORDER_SERVICE, NodeShape::Box);
+        let order_state = focus.map(|record| order_state(world, params, record, top.width, diagram.lang()));
+        (style.status, style.status_tint) = order_state.unwrap_or_default();
+        let inside = diagram.node(ORDER_SERVICE, top, &style);
+        if !is_event_driven {
+            steps::draw(diagram, inside, world, params, focus);
+        }
+
+        let share = if is_event_driven { 0.3 } else { 0.1 };
+        let gap = if is_wide {
+            share * row.width / services.len() as f64
+        } else if is_event_driven {
+            14.0
+        } else {
+            6.0
+        };
+        let mut previous = ORDER_SERVICE;
+        for (index, &node) in services.iter().enumerate() {
+            let rect = row.column(index, services.len(), gap);
+            service::draw(diagram, rect, world, node, focus);
+            if is_event_driven {
+                if index > 0 {
+                    let tip = rect.at(0.0, 0.5);
+                    diagram.widgets(node.id).arrow(tip - Point::new(12.0, 0.0), tip, FORWARD.stroke());
+                }
+                diagram.styled_link(previous, node.id, Style::stroke(FORWARD.stroke(), 1.5));
+                previous = node.id;
+            } else {
+                diagram.link(ORDER_SERVICE, node.id);
+            }
+        }
+        if is_event_driven {
+            diagram.styled_link(previous, ORDER_SERVICE, Style::stroke(FORWARD.stroke(), 1.5));
+        }
+        draw_total(diagram, footer, world);
+    }
+
+    /// Labels a message with its action and the change that it makes to the balance of the service `to`.
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (_, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let order = message.order();
+        let amount = world.params().map_or(0, |params| params.amount(order, to));
+        let with_amount = |label: &str, amount, tint| {
+            MessageStyle::labeled(label).with_payload(Chip::new(signed_dollars(amount), tint))
+        };
+        let action = |amount: i32| steps::action_labels(to == PAYMENT_SERVICE, amount).1.get(lang);
+        let bare = |label: &str, tint| MessageStyle::default().with_payload(Chip::new(label, tint));
+        match message {
+            Message::Begin { order } if !order.is_return => {
+                MessageStyle::labeled(strings::BOOK_SHORT.get(lang))
+            }
+            Message::Begin { .. } => MessageStyle::labeled(strings::REFUND_SHORT.get(lang)),
+            Message::Ended { is_done, .. } => MessageStyle::labeled(
+                if *is_done { strings::COMPLETED } else { strings::ROLLED_BACK }.get(lang),
+            ),
+            Message::Execute { .. } => with_amount(action(amount), amount, FORWARD),
+            Message::Compensate { .. } => with_amount(action(-amount), -amount, BACKWARD),
+            Message::Try { .. } => with_amount("Try", amount, FORWARD),
+            Message::Confirm { .. } => bare("Confirm", FORWARD),
+            Message::Cancel { .. } => bare("Cancel", BACKWARD),
+            Message::Done { .. } => MessageStyle::labeled("OK"),
+            Message::Refused { .. } => bare(strings::REJECTED.get(lang), Tint::Danger),
+            Message::Failed { .. } => bare(strings::ERROR.get(lang), Tint::Danger),
+            Message::StepDone { .. } => bare(strings::EVENT.get(lang), FORWARD),
+            Message::StepUndone { .. } => bare(strings::UNDO_EVENT.get(lang), BACKWARD),
+            Message::Ack { .. } => MessageStyle::background(),
+        }
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let is_free =
+            |node: &Node<'_>| matches!(node.machine(), Some(Saga::Client(client)) if client.open.is_none());
+        let traveller = world.clients().find(is_free).or_else(|| world.clients().next());
+        let hotel = world.node(NodeId::server(4));
+        let (label, command) = match hotel.and_then(Node::machine) {
+            Some(Saga::Service(hotel)) if hotel.stock <= 0 => (strings::CONTROL_FREE_ROOM, "places.1"),
+            _ => (strings::CONTROL_FILL_HOTEL, "places.0"),
+        };
+        vec![
+            Control::command(
+                strings::CONTROL_BOOK,
+                &world,
+                traveller.map(|node| node.id),
+                command_name::BOOK,
+            ),
+            Control::command(label, &world, hotel.map(|node| node.id), command),
+            Control::crash(strings::CONTROL_CRASH, &world, Some(ORDER_SERVICE)),
+            Control::heal(&world),
+        ]
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        query::order_service(world).and_then(query::newest_open_order).map_or(0, order_epoch)
+    }
+}
+
+fn draw_clients(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let count = world.clients().len();
+    for (index, node) in world.clients().enumerate() {
+        let style = NodeStyle {
+            tint: Tint::Neutral,
+            subtitle: String::new(),
+            ..diagram.node_style(node.id, NodeShape::Disc)
+        };
+        let mut cell = rect.row(index, count, 2.0).centered(rect.width, 72.0);
+        if count == 1 {
+            // Align the disc, rather than the disc and its caption, with the order service.
+            cell.y += 16.0;
+        }
+        diagram.captioned_disc(node.id, cell, &style);
+        diagram.link(node.id, ORDER_SERVICE);
+    }
+}
+
+/// Returns whether an order is being, or has been, rolled back.
+fn is_rolling_back(world: World<'_>, record: &OrderRecord) -> bool {
+    match query::order_service(world).and_then(|orders| orders.open.get(&record.order)) {
+        Some(progress) => progress.action.is_rollback(),
+        None => query::services(world).any(|(_, service)| service.state(record.order) != Some(State::Done)),
+    }
+}
+
+/// Returns the text and colour of an order's status, for a header that is `width` pixels wide.
+fn order_state(
+    world: World<'_>,
+    params: &Params,
+    record: &OrderRecord,
+    width: f64,
+    lang: Lang,
+) -> (String, Tint) {
+    let order = record.order;
+    let outcome = query::order_service(world).and_then(|orders| orders.last_outcomes.get(&order.client));
+    let is_confirmed = outcome == Some(&(order.number, true));
+    let is_applied = query::services(world).any(|(_, service)| service.state(order) == Some(State::Done));
+    let (text, tint) = match (query::is_open(world, order), is_rolling_back(world, record)) {
+        (true, true) if params.style == SagaStyle::Tcc => (strings::CANCELLING, Tint::Warn),
+        (true, true) => (strings::COMPENSATING, Tint::Warn),
+        (true, false) if is_confirmed => (strings::CONFIRMED_EARLY, Tint::Warn),
+        (true, false) => (strings::IN_PROGRESS, Tint::Neutral),
+        (false, true) if is_applied => (strings::PARTLY_APPLIED, Tint::Danger),
+        (false, true) => (strings::ROLLED_BACK, Tint::Neutral),
+        (false, false) => (strings::COMPLETED, Tint::Ok),
+    };
+    if width < 400.0 {
+        return (text.get(lang).to_owned(), tint);
+    }
+    let template = if order.is_return { strings::RETURNING } else { strings::BOOKING };
+    (template.fill(lang, &[("price", &dollars(price(params.sellers))), ("state", text.get(lang))]), tint)
+}
+
+/// Draws the sum of the balances, reservations and money in transit.
+fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let (lang, money) = (diagram.lang(), MoneyBreakdown::from_world(world));
+    let mut rest = String::new();
+    for (text, amount) in
+        [(strings::AMOUNT_RESERVED, money.held), (strings::AMOUNT_IN_TRANSIT, money.in_transit)]
+    {
+        if amount != 0 {
+            rest += if amount < 0 { " − " } else { " + " };
+            rest += &text.fill(lang, &[("amount", &dollars(amount.abs()))]);
+        }
+    }
+    let (total, icon, color, ink) = if money.sum() == money.initial {
+        (dollars(money.initial), Icon::Tick, ColorToken::Ok, ColorToken::Ink)
+    } else {
+        let values = [("sum", &*dollars(money.sum())), ("expected", &*dollars(money.initial))];
+        (strings::WRONG_TOTAL.fill(lang, &values), Icon::Cross, ColorToken::Danger, ColorToken::Danger)
+    };
+    let balances: Vec<String> =
+        world.servers().skip(1).map(|node| dollars(service::holdings(node).0)).collect();
+    let choices = [
+        format!("{}{rest} = {total}", balances.join(" + ")),
+        if rest.is_empty() { total.clone() } else { format!("{}{rest} = {total}", dollars(money.accounts)) },
+        total,
+    ]
+    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
+    let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
+    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+    let mut widgets = diagram.widgets(None);
+    widgets.icon(row.take_right(21.0), icon, color);
+    widgets.text(row, text, font, ink);
+}

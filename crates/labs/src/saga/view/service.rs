@@ -1,0 +1,205 @@
+//! The box of a payment service or seller: its balance and stock, and its ledger for one order.
+
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::saga::{CoordinationStyle, Message, PAYMENT, Params, Rule, Saga, Service, State};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style as Stroke};
+
+use super::history::{OrderRecord, ledger};
+use super::{BACKWARD, FORWARD};
+use crate::saga::strings::{self, dollars, signed_dollars};
+use crate::saga::{Node, World, query};
+
+/// How long an order must stall before the service that awaits a lost event is marked, in microseconds.
+const STALL_US: u64 = 100_000;
+
+fn service(node: Node<'_>) -> Option<&Service> {
+    if let Saga::Service(service) = query::current_state(node)? { Some(service) } else { None }
+}
+
+/// Returns a service's balance and stock. These are the initial values if it crashed before its first write.
+pub(super) fn holdings(node: Node<'_>) -> (i32, i32) {
+    match (service(node), node.params()) {
+        (Some(service), _) => (service.balance, service.stock),
+        (None, Some(params)) if node.role() == PAYMENT => (params.money, 0),
+        (None, Some(params)) => (0, if node.id.number() == 4 { params.rooms } else { params.seats }),
+        (None, None) => (0, 0),
+    }
+}
+
+pub(super) fn draw(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    node: Node<'_>,
+    focus: Option<&OrderRecord>,
+) {
+    let (lang, Some(params)) = (diagram.lang(), node.params()) else { return };
+    let lines = service(node)
+        .map(|service| lines(world, (node, service), params, focus, diagram.now_us(), lang))
+        .unwrap_or_default();
+    let is_wrong = lines.iter().any(|(_, chip)| chip.state == ChipState::Lost);
+    let mut style = diagram.node_style(node.id, NodeShape::Box);
+    style.tint = if is_wrong { Tint::Danger } else { Tint::Neutral };
+    (style.status, style.status_tint) = match focus {
+        _ if service(node).is_some_and(|service| service.failures > 0) => {
+            (strings::FAILING.get(lang).to_owned(), Tint::Warn)
+        }
+        Some(record) if record.rejected.contains(&node.id) => {
+            (strings::REJECTED.get(lang).to_owned(), Tint::Danger)
+        }
+        _ => (String::new(), Tint::Neutral),
+    };
+    let mut inside = diagram.node(node.id, rect, &style);
+
+    let (balance, stock) = holdings(node);
+    let (icon, caption) = match node.id.number() {
+        2 => (Icon::Card, strings::TRAVELLER_FUNDS),
+        3 => (Icon::Plane, strings::SEATS_FREE),
+        4 => (Icon::Bed, strings::ROOMS_FREE),
+        5 => (Icon::Key, strings::STOCK_FREE),
+        _ => (Icon::Star, strings::STOCK_FREE),
+    };
+    let mut widgets = diagram.widgets(node.id);
+    let mut top = inside.take_top((0.46 * inside.height).max(34.0));
+    let is_payment = node.role() == PAYMENT;
+    let captions = [caption, if is_payment { caption } else { strings::FREE_SHORT }]
+        .map(|text| text.fill(lang, &[("count", &stock.to_string())]));
+    let color = if stock <= 0 && !is_payment { ColorToken::Warn } else { ColorToken::InkSoft };
+    widgets.first_fitting(
+        top.take_bottom(15.0),
+        &captions.each_ref().map(String::as_str),
+        font::BODY.end(),
+        color,
+    );
+    if top.width >= 70.0 {
+        widgets.icon(top.take_left((0.28 * top.width).min(52.0)).inset(1.0, 1.0), icon, ColorToken::InkSoft);
+    }
+    if top.width >= 115.0 && top.height >= 40.0 {
+        let held = service(node).map_or(0, |service| query::reserved_amount(params, node, service));
+        let amount = (balance + held).max(0);
+        let stack = top.take_left(44.0).inset(5.0, 0.0);
+        widgets.coins(
+            stack,
+            amount.unsigned_abs().into(),
+            (-held).into(),
+            params.money.max(amount).unsigned_abs().into(),
+        );
+    }
+    widgets.value(top, &dollars(balance), 28.0, Anchor::End, ColorToken::Ink);
+
+    let rule = inside.take_top((0.1 * inside.height).max(3.0));
+    widgets.pen().line(rule.at(0.0, 0.5), rule.at(1.0, 0.5), Stroke::stroke(ColorToken::Hair, 1.0));
+    // A narrow box puts each label above its amount if it has the height.
+    let share = inside.height / lines.len().max(2) as f64;
+    // A violation's label must fit, even if that hides earlier entries.
+    let is_cramped = lines.last().is_some_and(|(label, chip)| {
+        chip.state == ChipState::Lost && font::BODY.width_of(label.get(lang)) + chip.width() > inside.width
+    });
+    let is_stacked = (inside.width < 120.0 && share >= 29.0) || (is_cramped && inside.height >= 29.0);
+    let pitch = if is_stacked { share.clamp(29.0, 38.0) } else { share.clamp(15.0, 27.0) };
+    let hidden = lines.len().saturating_sub((inside.height / pitch + 0.01) as usize);
+    for (label, chip) in lines.iter().skip(hidden) {
+        let mut row =
+            inside.take_top(pitch).inset(0.0, (pitch - 14.0).min(if is_stacked { 1.0 } else { 4.0 }) / 2.0);
+        let color = if chip.state == ChipState::Lost { ColorToken::Danger } else { ColorToken::InkSoft };
+        let slot = if is_stacked {
+            row.take_bottom(row.height - 14.0).take_left(chip.width())
+        } else {
+            row.take_right(chip.width())
+        };
+        widgets.chip(slot, chip);
+        widgets.first_fitting(
+            row,
+            &[label.get(lang)],
+            if row.width < 70.0 { font::CAPTION } else { font::BODY },
+            color,
+        );
+    }
+}
+
+/// Returns the labelled entries of a service's ledger for the order in focus, and any leaked reservations.
+fn lines(
+    world: World<'_>,
+    (node, service): (Node<'_>, &Service),
+    params: &Params,
+    focus: Option<&OrderRecord>,
+    now_us: u64,
+    lang: Lang,
+) -> Vec<(LocalizedText, Chip)> {
+    let mut lines = Vec::new();
+    let reservation = |order| Chip::new(dollars(params.amount(order, node.id).abs()), FORWARD);
+    if let Some(record) = focus {
+        let order = record.order;
+        let (step_state, is_open) = (service.state(order), query::is_open(world, order));
+        let is_compensated_early = record.compensated_early == Some(node.id);
+        if is_compensated_early {
+            lines.push((strings::NOTHING_TO_UNDO, Chip::new(dollars(0), BACKWARD)));
+        }
+        for (amount, is_duplicate) in ledger(service, order) {
+            let tint = if amount == params.amount(order, node.id) { FORWARD } else { BACKWARD };
+            let chip = Chip::new(signed_dollars(amount), tint);
+            lines.push(match (service.is_seller, amount < 0) {
+                _ if is_duplicate => (strings::DUPLICATE, chip.with_state(ChipState::Lost)),
+                _ if is_compensated_early && tint == FORWARD => {
+                    (strings::TOO_LATE, chip.with_state(ChipState::Lost))
+                }
+                (false, true) => (strings::CHARGED, chip),
+                (false, false) => (strings::REFUNDED, chip),
+                (true, false) => (strings::BOOKED, chip),
+                (true, true) => (strings::CANCELLED, chip),
+            });
+        }
+        match step_state {
+            Some(State::Held) if is_open => {
+                lines.push((strings::RESERVED, reservation(order).with_state(ChipState::Pending)));
+            }
+            Some(State::Undone)
+                if params.style == CoordinationStyle::Tcc && record.applied.contains(&node.id) =>
+            {
+                lines.push((strings::RELEASED, reservation(order).with_state(ChipState::Absent)));
+            }
+            _ => {}
+        }
+        if let Some((_, balance)) = record.read.filter(|&(id, _)| id == node.id) {
+            let chip = Chip::new(dollars(balance), Tint::Neutral);
+            let is_dirty = step_state == Some(State::Undone);
+            lines.push(if is_dirty {
+                (strings::DIRTY_READ, chip.with_state(ChipState::Lost))
+            } else {
+                (strings::WAS_READ, chip)
+            });
+        }
+        let event = |tint| Chip::new(strings::EVENT.get(lang), tint);
+        if let Some(pending) = service.outbox.get(&order) {
+            let tint = if pending.is_done { FORWARD } else { BACKWARD };
+            lines.push((strings::IN_OUTBOX, event(tint).with_state(ChipState::Pending)));
+        }
+        let has_stalled = is_open && now_us > record.progress_us + STALL_US;
+        if has_stalled && awaits_lost_event(world, node, params, record) {
+            lines.push((strings::EVENT_MISSING, event(FORWARD).with_state(ChipState::Lost)));
+        }
+    }
+    for &order in service.holds.iter().filter(|&&order| !query::is_open(world, order)) {
+        lines.push((strings::NEVER_RELEASED, reservation(order).with_state(ChipState::Lost)));
+    }
+    lines
+}
+
+/// Returns whether the order's next event was meant for this service, and is neither in flight nor going to be
+/// resent.
+fn awaits_lost_event(world: World<'_>, node: Node<'_>, params: &Params, record: &OrderRecord) -> bool {
+    let order = record.order;
+    let is_sent_once = query::is_event_driven(params.style) && !params.is_enabled(Rule::Outbox);
+    let events = [Message::StepDone { order }, Message::StepUndone { order }];
+    if !is_sent_once || world.messages_in_flight().any(|message| events.contains(message.body)) {
+        return false;
+    }
+    let state_at = |id: &_| world.node(*id).and_then(service).and_then(|service| service.state(order));
+    let steps = params.steps(order);
+    let next = match record.rejected.is_empty() {
+        true => steps.iter().find(|id| state_at(id).is_none()),
+        false => steps.iter().rfind(|id| state_at(id) == Some(State::Done)),
+    };
+    next == Some(&node.id)
+}
