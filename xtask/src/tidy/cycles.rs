@@ -29,10 +29,11 @@ struct Module<'tree> {
     imports: Vec<Path<'tree>>,
 }
 
-/// Reports each oversized cycle once, with the imports that form it.
-pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
+/// Returns the files that the non-test code of each file under `folder` uses, apart from its own submodules and
+/// ancestors.
+pub(super) fn import_graph<'tree>(tree: &'tree SourceTree, folder: &str) -> Graph<&'tree str> {
     let modules: Modules<'_> = tree
-        .rust_files_in("")
+        .rust_files_in(folder)
         .filter_map(|file| Some((module_path(file.path)?, Module::parse(file.path, file.non_test_tokens()))))
         .collect();
     let mut graph = Graph::new();
@@ -41,6 +42,12 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
         let targets = targets.filter(|target| !target.starts_with(importer) && !importer.starts_with(target));
         graph.insert(module.file, targets.filter_map(|target| Some(modules.get(&target)?.file)).collect());
     }
+    graph
+}
+
+/// Reports each oversized cycle once, with the imports that form it.
+pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
+    let graph = import_graph(tree, "");
     let report = |cycle: BTreeSet<&str>| {
         let mut message = format!("import cycle of {} files (the limit is {MAX_CYCLE_FILES}):", cycle.len());
         for file in &cycle {

@@ -1,8 +1,9 @@
-//! Checks that every lab is in the catalogue and every protocol is used by a lab.
+//! Checks that every lab is in the catalogue and has the standard layout, and that every protocol is used by a lab.
 
 use std::collections::BTreeSet;
 
 use super::Finding;
+use super::cycles::import_graph;
 use super::tokens::{Token, starts_with_pattern};
 use super::tree::SourceTree;
 
@@ -10,6 +11,14 @@ pub(crate) const LABS_DIR: &str = "crates/labs/src/";
 
 const CATALOGUE: &str = "crates/labs/src/catalogue.rs";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
+
+/// The modules that every lab has besides its `mod.rs`. Each is a file or a folder.
+const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
+/// The other modules that a lab may have. Only the playground keeps its `protocol` in the lab.
+const OPTIONAL_MODULES: [&str; 4] = ["experiments", "protocol", "query", "tests"];
+/// The file that implements each of a lab's traits.
+const TRAIT_FILES: [(&str, &str); 3] =
+    [("LabModel", "model.rs"), ("LabAssumptions", "assumptions.rs"), ("LabView", "view/mod.rs")];
 
 /// Returns the names of the lab directories. A directory with a sibling `.rs` file of the same name is shared
 /// code, not a lab.
@@ -27,6 +36,66 @@ pub(super) fn configured_paths() -> Vec<String> {
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = unregistered_labs(tree);
     findings.extend(unused_protocols(tree));
+    findings
+}
+
+/// Finds labs that depart from the layout in `docs/adding-a-lab.md`, or that use a view outside it.
+pub(crate) fn check_layout(tree: &SourceTree) -> Vec<Finding> {
+    let mut findings = view_imports(tree);
+    for lab in lab_names(tree) {
+        check_folder(tree, &format!("{LABS_DIR}{lab}/"), &mut findings);
+    }
+    findings
+}
+
+/// Checks the folder of a lab. A subfolder with a `model.rs` holds the variants that run another protocol, and has
+/// the same layout.
+fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
+    let mut nested = tree.folders_in(folder);
+    nested.retain(|name| tree.text(&format!("{folder}{name}/model.rs")).is_some());
+    let mut missing = BTreeSet::from(REQUIRED_MODULES);
+    for file in tree.rust_files_in(folder) {
+        let relative = &file.path[folder.len()..];
+        let module = relative.split(['/', '.']).next().unwrap_or(relative);
+        if nested.contains(&module) {
+            continue;
+        }
+        missing.remove(module);
+        if module != "mod" && !REQUIRED_MODULES.contains(&module) && !OPTIONAL_MODULES.contains(&module) {
+            let known = [REQUIRED_MODULES.join(", "), OPTIONAL_MODULES.join(", ")].join(", ");
+            let message = format!("a lab has no module `{module}`: move this code into one of {known}");
+            findings.push(Finding::new(file.path, 1, message));
+        }
+        for pair in file.non_test_tokens().windows(2).filter(|pair| pair[1].is("for")) {
+            if let Some((name, home)) = TRAIT_FILES.iter().find(|(name, _)| pair[0].is(name))
+                && relative != *home
+            {
+                findings.push(Finding::new(
+                    file.path,
+                    pair[0].line,
+                    format!("implement `{name}` in {folder}{home}"),
+                ));
+            }
+        }
+    }
+    if !missing.is_empty() {
+        let message = format!("the lab lacks these modules: {}", Vec::from_iter(missing).join(", "));
+        findings.push(Finding::new(&format!("{folder}mod.rs"), 1, message));
+    }
+    for name in nested {
+        check_folder(tree, &format!("{folder}{name}/"), findings);
+    }
+}
+
+/// Finds uses of a view by anything but a view or the `mod.rs` that declares it.
+fn view_imports(tree: &SourceTree) -> Vec<Finding> {
+    let is_view = |path: &str| path.contains("/view/") || path.ends_with("/view.rs");
+    let mut findings = Vec::new();
+    for (file, targets) in import_graph(tree, LABS_DIR).into_iter().filter(|(file, _)| !is_view(file)) {
+        findings.extend(targets.into_iter().filter(|target| is_view(target)).map(|target| {
+            Finding::new(file, 1, format!("only a view may use {target}: move what both need to query.rs"))
+        }));
+    }
     findings
 }
 
@@ -116,6 +185,62 @@ mod tests {
         let mut files = files.to_vec();
         files.push((CATALOGUE, catalogue));
         check(&SourceTree::from_files(&files)).iter().map(ToString::to_string).collect()
+    }
+
+    /// Returns the layout findings for a complete lab `raft` with `extra` files added or replaced.
+    fn layout_messages(extra: &[(&str, &str)]) -> Vec<String> {
+        let complete = [
+            ("mod.rs", "mod view; use self::view::Shown;"),
+            ("model.rs", "impl LabModel for Raft {}"),
+            ("assumptions.rs", "impl LabAssumptions for Raft {}"),
+            ("properties/mod.rs", ""),
+            ("strings.rs", ""),
+            ("view/mod.rs", "use super::model::Raft; impl LabView for Raft {}"),
+            ("view/history.rs", "pub struct Seen;"),
+        ];
+        let files =
+            complete.iter().chain(extra).map(|(path, text)| (format!("{LABS_DIR}raft/{path}"), *text));
+        let files: Vec<(String, &str)> = files.collect();
+        let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (path.as_str(), *text)).collect();
+        let findings = check_layout(&SourceTree::from_files(&files));
+        findings.iter().map(|finding| finding.to_string().replace(LABS_DIR, "")).collect()
+    }
+
+    #[test]
+    fn accepts_standard_layout() {
+        let test = "#[cfg(test)] mod tests { use crate::raft::view::history::Seen; }";
+        assert_eq!(layout_messages(&[("query.rs", test), ("experiments/etcd.rs", "")]), [""; 0]);
+    }
+
+    #[test]
+    fn detects_model_that_uses_view() {
+        let expected =
+            "raft/model.rs:1: only a view may use raft/view/history.rs: move what both need to query.rs";
+        for code in ["use super::view::{history::Seen};", "type A = crate::raft::view::history::Seen;"] {
+            assert_eq!(layout_messages(&[("model.rs", code)]), [expected]);
+        }
+    }
+
+    #[test]
+    fn detects_unknown_module() {
+        let found = layout_messages(&[("diagram.rs", "")]);
+        assert_eq!(found.len(), 1);
+        assert!(found[0].starts_with("raft/diagram.rs:1: a lab has no module `diagram`"), "{found:?}");
+    }
+
+    #[test]
+    fn detects_trait_in_wrong_file() {
+        let found = layout_messages(&[("query.rs", "\nimpl LabView for Raft {}")]);
+        assert_eq!(found, ["raft/query.rs:2: implement `LabView` in raft/view/mod.rs"]);
+    }
+
+    #[test]
+    fn checks_the_folder_of_a_second_protocol() {
+        let found = layout_messages(&[("multi/model.rs", ""), ("multi/strings.rs", "")]);
+        assert_eq!(
+            found,
+            ["raft/multi/mod.rs:1: the lab lacks these modules: assumptions, properties, view"]
+        );
     }
 
     #[test]

@@ -77,6 +77,7 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         crate_deps::check,
         forbidden::check,
         labs::check,
+        labs::check_layout,
         protocol_names::check,
         module_docs::check,
         purity::check,
@@ -132,6 +133,7 @@ mod tests {
         let expected = [
             ("crates/framework/src/lab/mod.rs", 2), // import from a higher layer
             ("crates/labs/src/paxos/mod.rs", 1),    // lab not in the catalogue
+            ("crates/labs/src/paxos/mod.rs", 1),    // lab without the standard files
             ("crates/labs/src/paxos/mod.rs", 2),    // translation in Rust code
             ("crates/protocol/src/raft.rs", 1),     // protocol without a lab
             ("crates/protocol/src/raft.rs", 2),     // system time in a protocol
