@@ -1,4 +1,4 @@
-//! The diagram of the coordination service, which the lock and election labs share: a queue of znodes with
+//! The diagram and inspector fields of the coordination service. The diagram shows a queue of znodes with
 //! their watches and sessions, above the servers that store it.
 
 use faultscope_core::NodeId;

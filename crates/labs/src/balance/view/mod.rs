@@ -1,4 +1,5 @@
-//! The diagram: clients, the balancer's view of each server, the servers' queues and workers, and charts.
+//! The view, whose diagram shows clients, the balancer's view of each server, the servers' queues and workers,
+//! and charts.
 //!
 //! Each dot is a request: blue for a first attempt, orange for a retry, and hollow once the balancer has
 //! abandoned it. The width of a stream is the server's share of recent requests.

@@ -1,5 +1,5 @@
-//! The diagram: the phases of one transfer, the coordinator with its votes and decision, and a row of banks
-//! above their total. Paxos Commit adds acceptors beside the coordinator.
+//! The view, whose diagram shows the phases of one transfer, the coordinator with its votes and decision, and a
+//! row of banks above their total. Paxos Commit adds acceptors beside the coordinator.
 
 mod bank;
 mod coordinator;

@@ -1,4 +1,4 @@
-//! The failure detectors' diagrams.
+//! The view of the failure detectors.
 //!
 //! The heartbeat, ping and phi accrual diagrams show the members' actual state beside one observer's evidence
 //! and verdicts. SWIM has no single observer, so it shows a circle of members and all their membership lists.

@@ -1,4 +1,5 @@
-//! The diagram: a headline that names the leader, above an algorithm-specific view of the nodes.
+//! The view, whose diagram shows a headline that names the leader, above an algorithm-specific layout of the
+//! nodes.
 //!
 //! Each node is drawn in the colour of the node that it considers leader, so split brain shows as two colours.
 

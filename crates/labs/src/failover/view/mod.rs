@@ -1,5 +1,5 @@
-//! The diagram: clients and the witness above two data centres with their logs, and below them the cost of the
-//! last disaster in data (RPO) and in time (RTO).
+//! The view, whose diagram shows clients and the witness above two data centres with their logs, and below them
+//! the cost of the last disaster in data (RPO) and in time (RTO).
 //!
 //! An order has the colour of the epoch in which it was accepted.
 

@@ -1,5 +1,5 @@
-//! The incident diagram: requests flow from customers through the load balancer to replicas on two machines, above
-//! a chart of their outcomes and the monitor's progress through the four stages.
+//! The view, whose diagram shows requests flowing from customers through the load balancer to replicas on two
+//! machines, above a chart of their outcomes and the monitor's progress through the four stages.
 
 mod appearance;
 mod console;

@@ -1,5 +1,5 @@
-//! The diagram: the lock service above the clients and the counter that they share, and a timeline that compares
-//! the service's view with the clients' beliefs.
+//! The view, whose diagram shows the lock service above the clients and the counter that they share, and a
+//! timeline that compares the service's view with the clients' beliefs.
 //!
 //! Each client has one colour, used for its key icon, the padlock that it holds and its timeline spans.
 

@@ -1,5 +1,5 @@
-//! The diagram: the job's data flowing from input splits through map tasks, the shuffle and reduce tasks to the
-//! output, above the machines that run it. Colour identifies a word's reduce task.
+//! The view, whose diagram shows the job's data flowing from input splits through map tasks, the shuffle and
+//! reduce tasks to the output, above the machines that run it. Colour identifies a word's reduce task.
 
 mod appearance;
 mod cards;

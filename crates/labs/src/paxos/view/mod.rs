@@ -1,4 +1,4 @@
-//! The contents of the single-decree diagram, which shows the instance of the most recent ballot.
+//! The view of single-decree Paxos, whose diagram shows the instance of the most recent ballot.
 
 pub(super) mod appearance;
 pub(super) mod controls;

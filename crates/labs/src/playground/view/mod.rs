@@ -1,5 +1,5 @@
-//! The diagram: the cost of operations, above a circle of servers. Each server shows the program's own label and
-//! its latest answer to a client.
+//! The view, whose diagram shows the cost of operations, above a circle of servers. Each server shows the
+//! program's own label and its latest answer to a client.
 
 mod fields;
 mod history;

@@ -1,4 +1,4 @@
-//! The diagram of the replicated log: producers, brokers with one log per partition, and the consumer group.
+//! The view, whose diagram shows producers, brokers with one log per partition, and the consumer group.
 //!
 //! Colour identifies the partition. Records flow from left to right, or from top to bottom on a narrow screen.
 

@@ -1,5 +1,5 @@
-//! The quorum diagram: a row of replicas between the clients, with outlines around the latest write quorum and
-//! read quorum. Each version has its own colour, so stale replicas stand out.
+//! The view, whose diagram shows a row of replicas between the clients, with outlines around the latest write
+//! quorum and read quorum. Each version has its own colour, so stale replicas stand out.
 
 mod appearance;
 mod client;

@@ -1,4 +1,5 @@
-//! The Raft diagram: servers on a circle in the colour of their term, each with its role, votes and log.
+//! The view, whose diagram shows servers on a circle in the colour of their term, each with its role, votes and
+//! log.
 //!
 //! Where there is no space beside the servers, their logs form a table instead.
 

@@ -1,4 +1,5 @@
-//! The diagram: clients above a row of branches with their balances, then the branches' timelines and the total.
+//! The view, whose diagram shows clients above a row of branches with their balances, then the branches'
+//! timelines and the total.
 
 mod fields;
 mod history;

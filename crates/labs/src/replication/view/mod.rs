@@ -1,4 +1,5 @@
-//! The diagram: one lane per server with its log, aligned by position, beside the clients and the manager.
+//! The view, whose diagram shows one lane per server with its log, aligned by position, beside the clients and
+//! the manager.
 //!
 //! Colour is the epoch in which a record was written. An amber band covers the acknowledged writes that no
 //! standby has, and those that a failover has lost are red.

@@ -1,4 +1,5 @@
-//! The diagram: a hash ring beside each server's keys, or a row of buckets for algorithms without a ring.
+//! The view, whose diagram shows a hash ring beside each server's keys, or a row of buckets for algorithms
+//! without a ring.
 
 mod appearance;
 mod buckets;

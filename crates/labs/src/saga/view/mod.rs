@@ -1,5 +1,5 @@
-//! The diagram: the order service with the steps and compensations of one order, above the services with their
-//! ledgers and the total. Without an orchestrator, the arrows join the services instead.
+//! The view, whose diagram shows the order service with the steps and compensations of one order, above the
+//! services with their ledgers and the total. Without an orchestrator, the arrows join the services instead.
 
 mod appearance;
 mod fields;

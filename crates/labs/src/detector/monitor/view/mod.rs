@@ -1,5 +1,5 @@
-//! The monitoring diagram: the services' call graph, the monitor's table, and the path of an alert to the on-call
-//! engineer.
+//! The view, whose diagram shows the services' call graph, the monitor's table, and the path of an alert to the
+//! on-call engineer.
 
 mod appearance;
 mod fields;

@@ -1,4 +1,4 @@
-//! The contents of the Multi-Paxos diagram, in which acceptors and learners hold logs.
+//! The view of Multi-Paxos, in whose diagram acceptors and learners hold logs.
 
 mod appearance;
 mod fields;

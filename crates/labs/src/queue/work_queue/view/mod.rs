@@ -1,4 +1,4 @@
-//! The diagram of the work queue: publishers, the broker's queue, and workers with their prefetched messages.
+//! The view, whose diagram shows publishers, the broker's queue, and workers with their prefetched messages.
 //!
 //! Colour identifies the worker that a message was delivered to.
 
