@@ -7,17 +7,9 @@ use std::sync::LazyLock;
 use anyhow::{Result, anyhow, ensure};
 use fs_err as fs;
 
-use crate::workspace;
+use crate::tools;
 
-const PACKAGE: &str = "faultscope-compress";
-
-static EXECUTABLE: LazyLock<Result<PathBuf>> = LazyLock::new(|| {
-    workspace::build_executable(
-        workspace::cargo().args(["build", "--quiet", "--package", PACKAGE]),
-        PACKAGE,
-        &[],
-    )
-});
+static EXECUTABLE: LazyLock<Result<PathBuf>> = LazyLock::new(|| tools::build("faultscope-compress"));
 
 /// Returns the contents of `file`, compressed at maximum quality.
 pub(crate) fn compress(file: &Path) -> Result<Vec<u8>> {

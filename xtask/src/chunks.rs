@@ -1,6 +1,6 @@
 //! Splits the app into lazily loaded chunks, which `static/chunk-loader.js` fetches.
 //!
-//! `xtask/wasm-tool` divides the linked module into a main module and many small *fragments*, one for each set
+//! `xtask/split` divides the linked module into a main module and many small *fragments*, one for each set
 //! of chunks that share code. This module merges them into a few content-addressed files. Development and
 //! single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
 

@@ -12,7 +12,7 @@ use anyhow::Result;
 use fs_err as fs;
 
 use crate::console;
-use crate::labs::GeneratedContent;
+use crate::labs::{Cli, GeneratedContent};
 use crate::site::{BuildMode, CompiledApp};
 use crate::{licenses, workspace};
 
@@ -30,13 +30,11 @@ pub(crate) fn run(is_single_file: bool) -> Result<()> {
 /// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build() -> Result<()> {
     let app = console::with_progress("compiling the page", "3 to 4 min after a change", || {
-        CompiledApp::compile(BuildMode::Release)
+        CompiledApp::compile(BuildMode::Release, || ())
     })?;
-    let generated = console::with_progress(
-        "listing the labs with the CLI",
-        "1 min after a change",
-        GeneratedContent::load,
-    )?;
+    let generated = console::with_progress("listing the labs with the CLI", "1 min after a change", || {
+        GeneratedContent::load(&Cli::build()?)
+    })?;
     console::with_progress("writing dist/", "1 min", || {
         build_and_replace(&workspace::dist(), |site| {
             app.write_site(site, Some(&generated))?;
@@ -50,7 +48,8 @@ pub(crate) fn build() -> Result<()> {
 
 /// Runs `build` in a temporary directory and moves the result to `destination` on success.
 pub(crate) fn build_and_replace(destination: &Path, build: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
-    let temp_dir = workspace::root().join("target").join(format!("site-{}", std::process::id()));
+    let name = destination.file_stem().unwrap_or_default().display();
+    let temp_dir = workspace::root().join("target").join(format!("{name}-{}", std::process::id()));
     let result = build(&temp_dir).and_then(|()| Ok(replace_dir(destination, &temp_dir)?));
     if result.is_err() && temp_dir.exists() {
         fs::remove_dir_all(&temp_dir)?;

@@ -7,6 +7,7 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use serde::Deserialize;
 
+use crate::tools::{self, Priority};
 use crate::{console, workspace};
 
 /// Width and height of a poster in pixels.
@@ -141,11 +142,17 @@ impl Lab {
 }
 
 impl Cli {
+    /// Builds the CLI that the tests use.
     pub(crate) fn build() -> Result<Self> {
         // Building the CLI through its test resolves features as all tests do, so the labs are compiled once.
-        let mut cargo = workspace::cargo_all("test");
+        let mut cargo = workspace::cargo_native("test");
         workspace::build_executable(cargo.args(["--no-run", "--test", "command"]), "faultscope", &[])
             .map(Self)
+    }
+
+    /// Builds a slow CLI in a fraction of the time.
+    pub(crate) fn build_unoptimized(priority: Priority) -> Result<Self> {
+        tools::build_at(priority, "faultscope").map(Self)
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -159,9 +166,8 @@ impl Cli {
 }
 
 impl GeneratedContent {
-    /// Builds the CLI and queries it.
-    pub(crate) fn load() -> Result<Self> {
-        let cli = Cli::build()?;
+    /// Queries the CLI.
+    pub(crate) fn load(cli: &Cli) -> Result<Self> {
         let mut labs: Vec<Lab> =
             serde_json::from_str(&cli.run(&["labs", "--json"])?).context("invalid lab list")?;
         let mut posters = Vec::new();

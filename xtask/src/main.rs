@@ -30,11 +30,13 @@ use clap::Parser;
 #[derive(Debug, Parser)]
 #[command(
     bin_name = "cargo xtask",
-    after_help = "Set FAULTSCOPE_TOOLS to choose where build tools are cached."
+    after_help = "Set FAULTSCOPE_TOOLS to choose where downloaded packages are cached."
 )]
 enum Task {
     /// Serve the site locally and rebuild on changes
     Serve(serve::Options),
+    /// Build the site that `serve` shows into target/site/
+    Site,
     /// Build the static site and the single-file page into dist/
     Dist {
         /// Print the location of the single-file page
@@ -47,7 +49,7 @@ enum Task {
         #[arg(long)]
         no_build: bool,
     },
-    /// Run lints and tests
+    /// Run the tests; with --full, also lints and the release site
     Test(test::Options),
     /// Print the compressed sizes of dist/ and check the transfer budgets
     Sizes,
@@ -75,6 +77,7 @@ enum Task {
 fn main() -> ExitCode {
     let result = match Task::parse() {
         Task::Serve(options) => serve::run(&options),
+        Task::Site => site::build_development(),
         Task::Dist { single_file } => dist::run(single_file),
         Task::Package { no_build } => package::run(no_build),
         Task::Test(options) => test::run(&options),
@@ -101,7 +104,7 @@ mod tests {
     fn validates_arguments() {
         let parse = |line: &str| Task::try_parse_from(["xtask"].into_iter().chain(line.split(' ')));
         for valid in
-            ["serve", "serve --open --port 9000 --release", "screenshots --only raft", "test --quick tidy"]
+            ["serve", "serve --open --port 9000 --release", "screenshots --only raft", "test --full tidy"]
         {
             parse(valid).unwrap();
         }
@@ -114,7 +117,7 @@ mod tests {
             "screenshots --only",
             "screenshots raft",
             "test tydi",
-            "test --quick --exhaustive",
+            "test --full --exhaustive",
         ] {
             assert!(parse(invalid).is_err(), "{invalid}");
         }

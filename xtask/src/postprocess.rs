@@ -31,8 +31,9 @@ use anyhow::{Context, Result};
 use flate2::Crc;
 use fs_err as fs;
 
-use crate::labs::{GeneratedContent, SEARCH_INDEX_FILE};
+use crate::labs::{Cli, GeneratedContent, SEARCH_INDEX_FILE};
 use crate::site::{APP_NAME, BuildMode};
+use crate::tools::Priority;
 use crate::{chunks, workspace};
 
 /// Post-processes the site in Trunk's staging directory.
@@ -44,7 +45,7 @@ pub(crate) fn run() -> Result<()> {
     let mode = if is_release { BuildMode::Release } else { BuildMode::Development };
     chunks::install_stub_loader(&site)?;
     let page = fs::read_to_string(site.join("index.html"))?;
-    let generated = GeneratedContent::load()?;
+    let generated = GeneratedContent::load(&Cli::build_unoptimized(Priority::Normal)?)?;
     finish_site(&site, &page, mode, Some(&generated))?;
     generated.write_posters(&site)
 }

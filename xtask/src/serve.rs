@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
+use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
@@ -10,8 +11,9 @@ use faultscope_devserver::{Config, Server};
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 
 use crate::console::with_progress;
-use crate::labs::GeneratedContent;
+use crate::labs::{Cli, GeneratedContent};
 use crate::site::{BuildMode, CompiledApp};
+use crate::tools::Priority;
 use crate::{dist, workspace};
 
 const DEFAULT_PORT: u16 = 8080;
@@ -41,34 +43,41 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         None => first_free_port(is_free)?,
     };
     let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
-    let folder = workspace::root().join("target").join("site");
+    let folder = workspace::development_site();
     let (_watcher, changes) = watch_sources().context("cannot watch the sources")?;
     let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
         dist::build_and_replace(&folder, |site| app.write_site(site, generated))
     };
+    // The generated content needs a native build of the labs. That starts in the gaps of the page's build, and ends
+    // while the page is already being served.
     let build_page = |generated: Option<&GeneratedContent>| {
-        with_progress("building the page", "4 min at first, seconds after a change", || {
-            let app = CompiledApp::compile(mode)?;
+        with_progress("building the page", "3 min at first, seconds after a change", || {
+            let (sender, cli) = channel();
+            let app = CompiledApp::compile(mode, || {
+                // Sending fails only if the page did not build, and then the CLI is not needed.
+                thread::spawn(move || sender.send(Cli::build_unoptimized(Priority::Idle)).is_ok());
+            })?;
             publish(&app, generated)?;
-            Ok(app)
+            Ok((app, cli))
         })
     };
-    // This needs a native build of the labs, so it runs while the page is already being served.
-    let build_extras = |app: &CompiledApp, published: &mut Option<GeneratedContent>| {
-        with_progress(
-            "building the course, glossary, search index, posters and playground",
-            "5 min at first",
-            || {
-                let generated = Some(GeneratedContent::load()?);
-                if generated != *published {
-                    publish(app, generated.as_ref())?;
-                    *published = generated;
-                    eprintln!("    reload the page to see them");
-                }
-                Ok(())
-            },
-        )
-    };
+    let build_extras =
+        |app: &CompiledApp, cli: Receiver<Result<Cli>>, published: &mut Option<GeneratedContent>| {
+            with_progress(
+                "building the course, glossary, search index, posters and playground",
+                "1 min at first",
+                || {
+                    let generated =
+                        Some(GeneratedContent::load(&cli.recv().context("building the CLI panicked")??)?);
+                    if generated != *published {
+                        publish(app, generated.as_ref())?;
+                        *published = generated;
+                        eprintln!("    reload the page to see them");
+                    }
+                    Ok(())
+                },
+            )
+        };
 
     let mut app = Ok(build_page(None)?);
     let server = Server::start(&folder, Config { port, ..Config::default() })
@@ -79,7 +88,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     }
     let mut generated = None;
     loop {
-        if let Err(error) = app.and_then(|app| build_extras(&app, &mut generated)) {
+        if let Err(error) = app.and_then(|(app, cli)| build_extras(&app, cli, &mut generated)) {
             // Keep serving the last successful build.
             eprintln!("error: {error:#}");
         }

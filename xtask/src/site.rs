@@ -13,10 +13,9 @@ use fs_err as fs;
 
 use crate::console;
 use crate::dist::single_file;
-use crate::labs::GeneratedContent;
+use crate::labs::{Cli, GeneratedContent};
 use crate::postprocess::{self, html};
-use crate::tools::{self, WasmTools};
-use crate::{chunks, workspace};
+use crate::{chunks, dist, tools, workspace};
 
 /// Name of the app's Cargo binary, and the stem of its output files.
 pub(crate) const APP_NAME: &str = "faultscope-page";
@@ -34,28 +33,38 @@ pub(crate) enum BuildMode {
     Development,
 }
 
+/// Builds the site that `cargo xtask serve` shows, without serving it.
+pub(crate) fn build_development() -> Result<()> {
+    let app = CompiledApp::compile(BuildMode::Development, || ())?;
+    let generated = GeneratedContent::load(&Cli::build()?)?;
+    dist::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
+}
+
 /// The app's linked WebAssembly module, and the tools that post-process it.
 pub(crate) struct CompiledApp {
     mode: BuildMode,
     wasm: PathBuf,
-    tools: WasmTools,
+    bindgen: PathBuf,
 }
 
 impl CompiledApp {
-    /// Compiles the app and `xtask/wasm-tool` in parallel.
-    pub(crate) fn compile(mode: BuildMode) -> Result<Self> {
+    /// Compiles the app and `xtask/bindgen` in parallel.
+    ///
+    /// Calls `on_bindgen_built` once another build can use the `tools` profile without delaying the app.
+    pub(crate) fn compile(mode: BuildMode, on_bindgen_built: impl FnOnce() + Send + 'static) -> Result<Self> {
         tools::ensure_wasm_target()?;
-        let tools = thread::spawn(move || tools::build_wasm_tools(mode == BuildMode::Release));
+        let bindgen = thread::spawn(|| tools::build("faultscope-bindgen").inspect(|_| on_bindgen_built()));
         let mut cargo = workspace::cargo();
-        cargo.args(["rustc", "--package", "faultscope", "--bin", APP_NAME, "--target", tools::WASM_TARGET]);
+        cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);
+        cargo.args(["--target", tools::WASM_TARGET]);
         let profile_args: &[&str] = match mode {
             // This profile optimises for size. Splitting needs symbol names and relocations.
             BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
             BuildMode::Development => &["--profile", "serve"],
         };
         let wasm = workspace::build_executable(&mut cargo, APP_NAME, profile_args);
-        let tools = tools.join().map_err(|_| anyhow!("building wasm-tool panicked"))??;
-        Ok(Self { mode, wasm: wasm?, tools })
+        let bindgen = bindgen.join().map_err(|_| anyhow!("building xtask/bindgen panicked"))??;
+        Ok(Self { mode, wasm: wasm?, bindgen })
     }
 
     /// Writes the site into a directory. Without generated content it has no static pages, search index, posters or
@@ -64,9 +73,9 @@ impl CompiledApp {
         fs::create_dir_all(site)?;
         let root = workspace::root();
         let mut page = expand_trunk_links(&root, site, &fs::read_to_string(root.join("index.html"))?)?;
-        match &self.tools.split {
-            Some(splitter) => self.write_chunked(splitter, site)?,
-            None => {
+        match self.mode {
+            BuildMode::Release => self.write_chunked(&tools::build("faultscope-split")?, site)?,
+            BuildMode::Development => {
                 self.write_unsplit(site)?;
                 let reload =
                     format!("new EventSource('./{RELOAD_PATH}').onmessage = () => location.reload();");
@@ -84,9 +93,19 @@ impl CompiledApp {
         generated.map_or(Ok(()), |generated| generated.write_posters(site))
     }
 
-    /// Writes the unsplit module and its script.
+    /// Writes the unsplit module and its script. They are cached next to the linked module, so that a change to
+    /// another file does not wait for wasm-bindgen.
     fn write_unsplit(&self, folder: &Path) -> Result<()> {
-        self.run_bindgen(&self.wasm, folder)?;
+        let cache = self.wasm.with_extension("bindings");
+        if !is_newer(&cache, &[&self.wasm, &self.bindgen])? {
+            dist::build_and_replace(&cache, |bindings| self.run_bindgen(&self.wasm, bindings))?;
+        }
+        fs::create_dir_all(folder)?;
+        for file in workspace::list_files(&cache)? {
+            let destination = folder.join(&file);
+            fs::create_dir_all(destination.parent().unwrap_or(folder))?;
+            fs::copy(cache.join(&file), destination)?;
+        }
         chunks::install_stub_loader(folder)
     }
 
@@ -100,8 +119,22 @@ impl CompiledApp {
     }
 
     fn run_bindgen(&self, wasm: &Path, folder: &Path) -> Result<()> {
-        console::run(Command::new(&self.tools.bindgen).args([wasm, folder]).arg(APP_NAME))
+        console::run(Command::new(&self.bindgen).args([wasm, folder]).arg(APP_NAME))
     }
+}
+
+/// Returns whether `output` exists and was modified after all of `inputs`.
+fn is_newer(output: &Path, inputs: &[&Path]) -> Result<bool> {
+    if !output.exists() {
+        return Ok(false);
+    }
+    let written = fs::metadata(output)?.modified()?;
+    for input in inputs {
+        if fs::metadata(input)?.modified()? >= written {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Replaces Trunk links with plain HTML and copies the linked files into the site.

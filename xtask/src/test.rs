@@ -1,4 +1,4 @@
-//! `cargo xtask test`: runs lints and tests. It is the only check that CI runs.
+//! `cargo xtask test`: runs tests and lints. CI runs it without options, and then with `--full`.
 //!
 //! The site is built and tested in parallel with the native steps, because both have long single-threaded
 //! phases. Each step's output is written to `target/test-logs/STEP.log` as it is produced.
@@ -24,10 +24,10 @@ use crate::workspace;
 /// Command-line options.
 #[derive(Args, Debug)]
 pub(crate) struct Options {
-    /// Run only native checks, with fewer seeds
+    /// Run the lints, the documentation, the native tests with more seeds, and every test of the release site
     #[arg(long, conflicts_with = "exhaustive")]
-    quick: bool,
-    /// Add fuzzing, every lab in every browser test, and the steps that need other tools (see CONTRIBUTING.md)
+    full: bool,
+    /// Run every step, with fuzzing and every lab in every browser test; needs other tools (see CONTRIBUTING.md)
     #[arg(long)]
     exhaustive: bool,
     /// Run only these steps
@@ -38,17 +38,18 @@ pub(crate) struct Options {
 /// Runs the selected steps. Continues after a failure so that one run reports everything.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let stopwatch = Stopwatch::start();
-    let tier = match (options.quick, options.exhaustive) {
-        (true, _) => Tier::Quick,
+    let tier = match (options.full, options.exhaustive) {
+        (true, _) => Tier::Full,
         (_, true) => Tier::Exhaustive,
-        _ => Tier::Full,
+        _ => Tier::Quick,
     };
     let steps = select_steps(tier, &options.steps);
     check_external_tools(&steps, |tool| find_program(tool).is_some())?;
     for step in &steps {
         step.install_prerequisites()?;
     }
-    let (site_steps, native_steps): (Vec<Step>, Vec<Step>) = steps.iter().partition(|step| step.uses_site());
+    let (site_steps, native_steps): (Vec<Step>, Vec<Step>) =
+        steps.iter().partition(|step| step.site_build().is_some());
     let (native, site) = thread::scope(|scope| {
         let site = scope.spawn(|| run_in_order(&site_steps, tier));
         (run_in_order(&native_steps, tier), site.join())
@@ -65,7 +66,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 
 /// Returns the named steps, or all steps of the tier, in execution order.
 fn select_steps(tier: Tier, named: &[Step]) -> Vec<Step> {
-    let is_selected = |step: &Step| if named.is_empty() { step.tier() <= tier } else { named.contains(step) };
+    let is_selected = |step: &Step| if named.is_empty() { step.is_in(tier) } else { named.contains(step) };
     Step::value_variants().iter().copied().filter(is_selected).collect()
 }
 
@@ -107,9 +108,9 @@ fn run_in_order(steps: &[Step], tier: Tier) -> Result<Vec<Outcome>> {
 
 /// Fails if the step would test a stale site.
 fn check_site_built(step: Step, earlier: &[Outcome]) -> Result<()> {
-    let build_failed =
-        earlier.iter().any(|outcome| outcome.name == Step::Dist.name() && outcome.tally.failed > 0);
-    ensure!(!(step.uses_site() && build_failed), "not run, because `dist` failed");
+    let Some(build) = step.site_build().map(Step::name) else { return Ok(()) };
+    let has_failed = earlier.iter().any(|outcome| outcome.name == build && outcome.tally.failed > 0);
+    ensure!(!has_failed, "not run, because `{build}` failed");
     Ok(())
 }
 
@@ -121,9 +122,13 @@ mod tests {
 
     #[test]
     fn steps_are_chosen_by_tier_or_name() {
-        assert_eq!(select_steps(Tier::Quick, &[]), [Step::Format, Step::Tidy, Step::Lint, Step::Native]);
+        let quick = select_steps(Tier::Quick, &[]);
+        assert_eq!(quick, [Step::Native, Step::Tools, Step::Site, Step::MainPaths]);
         let full = select_steps(Tier::Full, &[]);
         assert!(full.contains(&Step::Browser) && full.contains(&Step::Sizes) && !full.contains(&Step::Trunk));
+        for step in Step::value_variants().iter().filter(|step| step.external_tools().is_empty()) {
+            assert!(quick.contains(step) || full.contains(step), "CI should run {step:?}");
+        }
         assert_eq!(select_steps(Tier::Exhaustive, &[]), Step::value_variants());
         assert_eq!(select_steps(Tier::Quick, &[Step::Deny, Step::Format]), [Step::Format, Step::Deny]);
     }
@@ -141,5 +146,6 @@ mod tests {
         let dist = |succeeded| [Outcome::new("dist".to_owned(), succeeded, "", Duration::ZERO)];
         assert!(check_site_built(Step::Browser, &dist(true)).is_ok());
         assert!(check_site_built(Step::Browser, &dist(false)).is_err());
+        assert!(check_site_built(Step::MainPaths, &dist(false)).is_ok());
     }
 }

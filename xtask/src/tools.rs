@@ -1,38 +1,57 @@
-//! Installs the WebAssembly target and builds `xtask/wasm-tool` on demand, so that Rust is the only prerequisite.
+//! Installs the WebAssembly target and builds the helper programs on demand, so that Rust is the only prerequisite.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::Result;
-use faultscope_npm::tools_dir;
+use faultscope_devserver::find_program;
 
 use crate::{console, workspace};
 
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// The executables of `xtask/wasm-tool`.
-pub(crate) struct WasmTools {
-    pub(crate) bindgen: PathBuf,
-    /// The module splitter, or `None` if it was not requested.
-    pub(crate) split: Option<PathBuf>,
+/// The packages in `xtask/`. They are built and tested in the `tools` profile.
+pub(crate) const PACKAGES: [&str; 5] =
+    ["xtask", "faultscope-bindgen", "faultscope-compress", "faultscope-devserver", "faultscope-split"];
+
+/// The scheduling priority of a build.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Priority {
+    Normal,
+    /// Uses only processor time that other builds leave, on systems that have `nice`.
+    Idle,
 }
 
-/// Builds the executables of `xtask/wasm-tool`.
-pub(crate) fn build_wasm_tools(with_split: bool) -> Result<WasmTools> {
-    let build = |name| {
-        let mut cargo = wasm_tool_cargo("build")?;
-        cargo.args(["--quiet", "--locked"]).args(with_split.then_some("--all-features"));
-        workspace::build_executable(&mut cargo, name, &[])
-    };
-    Ok(WasmTools { bindgen: build("bindgen")?, split: with_split.then(|| build("split")).transpose()? })
+/// Returns the arguments that select the `tools` profile. They always name the same packages, so that common
+/// dependencies get the same features and are compiled once.
+fn profile_args() -> impl Iterator<Item = &'static str> {
+    let packages = PACKAGES.into_iter().chain(["faultscope-cli"]).flat_map(|package| ["--package", package]);
+    ["--profile", "tools"].into_iter().chain(packages)
 }
 
-/// Returns a Cargo command for `xtask/wasm-tool` that builds in the tool cache.
-pub(crate) fn wasm_tool_cargo(subcommand: &str) -> Result<Command> {
+/// Builds the binary `name` of one of [`PACKAGES`] or of the CLI, and returns its path.
+pub(crate) fn build(name: &str) -> Result<PathBuf> {
+    build_at(Priority::Normal, name)
+}
+
+/// Like [`build`], with a scheduling priority.
+pub(crate) fn build_at(priority: Priority, name: &str) -> Result<PathBuf> {
     let mut cargo = workspace::cargo();
-    cargo.args([subcommand, "--manifest-path", "xtask/wasm-tool/Cargo.toml"]);
-    cargo.env("CARGO_TARGET_DIR", tools_dir()?.join("wasm-tool"));
-    Ok(cargo)
+    if let Some(nice) = find_program("nice").filter(|_| priority == Priority::Idle) {
+        let program = cargo.get_program().to_owned();
+        cargo = Command::new(nice);
+        cargo.args(["-n", "19"]).arg(program).current_dir(workspace::root());
+    }
+    cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+    workspace::build_executable(&mut cargo, name, &[])
+}
+
+/// Returns the command that runs the unit tests of [`PACKAGES`].
+pub(crate) fn test_command() -> Command {
+    let mut cargo = workspace::cargo();
+    cargo.args(["test", "--no-fail-fast", "--profile", "tools"]);
+    cargo.args(PACKAGES.into_iter().flat_map(|package| ["--package", package]));
+    cargo
 }
 
 /// Installs the WebAssembly target with rustup if it is missing.
@@ -49,22 +68,4 @@ pub(crate) fn ensure_wasm_target() -> Result<()> {
     console::with_progress(&format!("adding the target {WASM_TARGET}"), "10 s", || {
         console::run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn wasm_tool_and_page_use_the_same_wasm_bindgen() {
-        let version = |lock: &str| {
-            let lock = fs_err::read_to_string(workspace::root().join(lock)).unwrap();
-            lock.lines()
-                .skip_while(|line| *line != "name = \"wasm-bindgen-shared\"")
-                .nth(1)
-                .unwrap()
-                .to_owned()
-        };
-        assert_eq!(version("Cargo.lock"), version("xtask/wasm-tool/Cargo.lock"));
-    }
 }

@@ -7,7 +7,10 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use serde::Deserialize;
 
-use crate::console;
+use crate::{console, tools};
+
+/// The package of the web app, which is built only for WebAssembly.
+pub(crate) const PAGE_PACKAGE: &str = "faultscope";
 
 /// Returns the workspace root.
 ///
@@ -24,6 +27,11 @@ pub(crate) fn dist() -> PathBuf {
     root().join("dist")
 }
 
+/// Returns the output directory of the site that `cargo xtask serve` shows.
+pub(crate) fn development_site() -> PathBuf {
+    root().join("target").join("site")
+}
+
 /// Returns a command for the Cargo that started this program, set to run in the workspace root.
 pub(crate) fn cargo() -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
@@ -31,11 +39,14 @@ pub(crate) fn cargo() -> Command {
     command
 }
 
-/// Returns a Cargo command for the whole workspace. All such commands enable the same features, so that they
-/// share compiled dependencies.
-pub(crate) fn cargo_all(subcommand: &str) -> Command {
+/// Returns a Cargo command for the packages that the native and browser tests need: all but the page and the build
+/// tools. All such commands select the same packages, so that they share compiled dependencies.
+pub(crate) fn cargo_native(subcommand: &str) -> Command {
     let mut command = cargo();
     command.args([subcommand, "--workspace", "--features", "faultscope-browser-tests/browser"]);
+    for package in tools::PACKAGES.into_iter().chain([PAGE_PACKAGE]) {
+        command.args(["--exclude", package]);
+    }
     command
 }
 

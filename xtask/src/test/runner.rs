@@ -36,6 +36,15 @@ impl Runner {
         Ok(Self { log, tier })
     }
 
+    pub(super) fn tier(&self) -> Tier {
+        self.tier
+    }
+
+    /// Returns a runner that appends to the same log, for another tier.
+    pub(super) fn with_tier(&self, tier: Tier) -> Self {
+        Self { log: self.log.clone(), tier }
+    }
+
     /// Returns everything logged so far.
     pub(super) fn output(&self) -> Result<String> {
         Ok(String::from_utf8_lossy(&fs::read(&self.log)?).into_owned())

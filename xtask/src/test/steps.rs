@@ -12,35 +12,43 @@ use super::integration;
 use super::runner::{Runner, Tier};
 use crate::chromium;
 use crate::console::Stopwatch;
-use crate::tools::{WASM_TARGET, ensure_wasm_target, wasm_tool_cargo};
-use crate::workspace::{self, cargo, cargo_all};
+use crate::tools::{self, WASM_TARGET, ensure_wasm_target};
+use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_native};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
+/// Selects every package except the page.
+const FOR_HOST: [&str; 3] = ["--workspace", "--exclude", PAGE_PACKAGE];
+/// Selects the page.
+const FOR_WASM: [&str; 4] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
 const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// A check or test suite. Steps run in declaration order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Step {
-    /// Check formatting
+    /// Check formatting (full)
     Format,
-    /// Check project-specific source rules
+    /// Check project-specific source rules (full)
     Tidy,
-    /// Run Clippy for the host
+    /// Run Clippy for the host (full)
     Lint,
     /// Run unit, conformance and CLI tests
     Native,
-    /// Run Clippy for WebAssembly
+    /// Run the unit tests of the build tools
+    Tools,
+    /// Run Clippy for WebAssembly (full)
     LintWasm,
-    /// Build the API documentation and test its examples
+    /// Build the API documentation and test its examples (full)
     Docs,
-    /// Lint and test xtask/wasm-tool
-    WasmTool,
-    /// Build the static site
+    /// Build the development site
+    Site,
+    /// Drive the main paths of every lab of the development site in Chromium
+    MainPaths,
+    /// Build the release site (full)
     Dist,
-    /// Run end-to-end tests of dist/ in Chromium
+    /// Run every end-to-end test of dist/ in Chromium (full)
     Browser,
-    /// Check the transfer budgets of dist/
+    /// Check the transfer budgets of dist/ (full)
     Sizes,
     /// Install the packages of dist/ into five site generators and play their embeds (exhaustive)
     Hosts,
@@ -62,22 +70,27 @@ impl Step {
         self.to_possible_value().unwrap_or_default().get_name().to_owned()
     }
 
-    /// Returns the lowest tier that includes this step.
-    pub(super) fn tier(self) -> Tier {
+    /// Returns whether a tier runs this step. The full tier repeats only the step that it makes more thorough.
+    pub(super) fn is_in(self, tier: Tier) -> bool {
         match self {
-            Self::Format | Self::Tidy | Self::Lint | Self::Native => Tier::Quick,
-            Self::LintWasm | Self::Docs | Self::WasmTool | Self::Dist | Self::Browser | Self::Sizes => {
-                Tier::Full
-            }
+            _ if tier == Tier::Exhaustive => true,
+            Self::Native => true,
+            Self::Tools | Self::Site | Self::MainPaths => tier == Tier::Quick,
+            Self::Format | Self::Tidy | Self::Lint | Self::LintWasm | Self::Docs => tier == Tier::Full,
+            Self::Dist | Self::Browser | Self::Sizes => tier == Tier::Full,
             Self::Hosts | Self::Engines | Self::Trunk | Self::Deny | Self::Advisories | Self::Actionlint => {
-                Tier::Exhaustive
+                false
             }
         }
     }
 
-    /// Returns whether this step writes or reads `dist/`.
-    pub(super) fn uses_site(self) -> bool {
-        matches!(self, Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines)
+    /// Returns the step that builds the site that this step writes or reads.
+    pub(super) fn site_build(self) -> Option<Self> {
+        match self {
+            Self::Site | Self::MainPaths => Some(Self::Site),
+            Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines => Some(Self::Dist),
+            _ => None,
+        }
     }
 
     /// Returns the programs that the user must install for this step.
@@ -95,48 +108,38 @@ impl Step {
     /// Installs the WebAssembly target if this step needs it.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::Dist | Self::Trunk => ensure_wasm_target(),
+            Self::LintWasm | Self::Docs | Self::Site | Self::Dist | Self::Trunk => ensure_wasm_target(),
             _ => Ok(()),
         }
     }
 
     pub(super) fn run(self, runner: &Runner) -> Result<()> {
         match self {
-            Self::Format => {
-                runner.run(cargo().args(["fmt", "--all", "--check"]))?;
-                runner.run(wasm_tool_cargo("fmt")?.arg("--check"))
-            }
+            Self::Format => runner.run(cargo().args(["fmt", "--all", "--check"])),
             // A subprocess, so that the output reaches the log.
-            Self::Tidy | Self::Dist | Self::Sizes => {
+            Self::Tidy | Self::Site | Self::Dist | Self::Sizes => {
                 let xtask = env::args_os().next().context("cannot locate the xtask executable")?;
                 runner.run(Command::new(xtask).arg(self.name()))
             }
-            Self::Lint => runner.run(cargo_all("clippy").arg("--all-targets").args(DENY_WARNINGS)),
+            Self::Lint => {
+                runner.run(cargo().arg("clippy").args(FOR_HOST).arg("--all-targets").args(DENY_WARNINGS))
+            }
             Self::Native => runner.run_tests(&mut native_test_command()?),
-            Self::LintWasm => runner.run(
-                cargo()
-                    .args(["clippy", "--package", "faultscope", "--target", WASM_TARGET])
-                    .args(DENY_WARNINGS),
-            ),
+            Self::Tools => runner.run_tests(&mut tools::test_command()),
+            Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => {
-                let examples = runner.run_tests(cargo_all("test").args(["--doc", "--no-fail-fast"]));
-                let mut rustdoc = cargo_all("doc");
-                rustdoc.args(["--no-deps", "--document-private-items"]).env("RUSTDOCFLAGS", "-D warnings");
-                runner.run(&mut rustdoc).and(examples)
-            }
-            Self::WasmTool => {
-                const FLAGS: [&str; 2] = ["--locked", "--all-features"];
-                for binary in ["bindgen", "split"] {
-                    // Unlike `cargo clippy`, this reuses the compiled dependencies.
-                    let mut clippy = wasm_tool_cargo("rustc")?;
-                    clippy.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
-                    runner.run(
-                        clippy.args(FLAGS).args(["--bin", binary, "--profile", "test"]).args(DENY_WARNINGS),
-                    )?;
+                let examples = runner.run_tests(cargo_native("test").args(["--doc", "--no-fail-fast"]));
+                for selection in [&FOR_HOST[..], &FOR_WASM[..]] {
+                    let mut rustdoc = cargo();
+                    rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
+                    runner.run(rustdoc.env("RUSTDOCFLAGS", "-D warnings"))?;
                 }
-                runner.run_tests(wasm_tool_cargo("test")?.args(FLAGS))
+                examples
             }
-            Self::Browser => runner.run_tests(
+            Self::MainPaths => runner
+                .with_tier(Tier::Quick)
+                .run_tests(browser_test_command()?.env("FAULTSCOPE_DIST", workspace::development_site())),
+            Self::Browser => runner.with_tier(runner.tier().max(Tier::Full)).run_tests(
                 browser_test_command()?
                     .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
                     .env("FAULTSCOPE_AXE", faultscope_npm::AXE.ensure_installed()?),
@@ -161,15 +164,15 @@ impl Step {
 
 /// Returns the browser test command, installing Chromium if necessary.
 pub(crate) fn browser_test_command() -> Result<Command> {
-    let mut command = cargo_all("test");
+    let mut command = cargo_native("test");
     command.args(["--test", "browser"]).env("CHROME", chromium::ensure_installed()?);
     Ok(command)
 }
 
 /// Returns a command that runs every test target except the browser's. Cargo cannot exclude a target, and
-/// disabling the browser feature would rebuild shared dependencies.
+/// excluding the package would rebuild shared dependencies with other features.
 fn native_test_command() -> Result<Command> {
-    let mut command = cargo_all("test");
+    let mut command = cargo_native("test");
     command.args(["--no-fail-fast", "--lib", "--bins"]);
     for target in workspace::packages(&["--no-deps"])?.iter().flat_map(|package| &package.targets) {
         if target.kind == ["test"] && target.name != "browser" {
@@ -187,6 +190,7 @@ fn external_tool(name: &str) -> Command {
 }
 
 fn test_trunk(runner: &Runner) -> Result<()> {
+    let runner = &runner.with_tier(Tier::Full);
     let mut smoke_test = browser_test_command()?;
     smoke_test.args(["--", "--exact", "smoke::site_opens_and_plays"]);
     runner.run(external_tool("trunk").arg("build"))?;

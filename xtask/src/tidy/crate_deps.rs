@@ -52,9 +52,10 @@ const RULES: &[CrateRule] = &[
         folder: "tests/browser/",
         allowed: &["core", "devserver", "framework", "labs", "scene", "sim"],
     },
+    CrateRule { folder: "xtask/bindgen/", allowed: &[] },
     CrateRule { folder: "xtask/compress/", allowed: &[] },
     CrateRule { folder: "xtask/devserver/", allowed: &[] },
-    CrateRule { folder: "xtask/wasm-tool/", allowed: &[] },
+    CrateRule { folder: "xtask/split/", allowed: &[] },
     CrateRule { folder: "xtask/", allowed: &["devserver", "i18n", "npm"] },
 ];
 
