@@ -14,9 +14,6 @@
 //! [`Protocol`]: faultscope_core::Protocol
 //! [`Protocol::handle`]: faultscope_core::Protocol::handle
 
-#[cfg(test)]
-mod test_cluster;
-
 pub mod balance;
 pub mod commit;
 pub mod coordination;

@@ -49,20 +49,3 @@ impl Breaker {
         self.is_open
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn opens_only_above_the_threshold_within_the_window() {
-        assert!(Breaker::default().record(true), "there should be no minimum number of samples");
-        let mut breaker = Breaker::default();
-        for _ in 0..3 {
-            assert!(!(0..WINDOW).any(|index| breaker.record(index >= 14)), "30% should not open it");
-        }
-        assert!(!(0..13).any(|_| breaker.record(false)));
-        assert!(breaker.record(true) && !breaker.record(true) && breaker.is_open);
-        assert_eq!((breaker.failures(), breaker.samples), (7, WINDOW));
-    }
-}

@@ -21,8 +21,6 @@ mod note;
 mod registry;
 mod selection;
 mod server;
-#[cfg(test)]
-mod tests;
 
 pub use balancer::{Balancer, PendingRequest};
 pub use breaker::{BREAKER_THRESHOLD_PERCENT, Breaker, BreakerPosition};

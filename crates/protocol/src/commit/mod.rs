@@ -62,8 +62,6 @@ mod participant;
 mod paxos;
 mod stable_storage;
 mod termination;
-#[cfg(test)]
-mod tests;
 
 pub use client::{Client, OpenTransfer};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};

@@ -39,8 +39,6 @@ mod client;
 mod message;
 mod note;
 mod server;
-#[cfg(test)]
-mod tests;
 mod tree;
 
 use std::sync::Arc;

@@ -20,8 +20,6 @@ pub mod monitor;
 mod note;
 mod phi;
 mod swim;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};

@@ -21,8 +21,6 @@ mod message;
 mod note;
 mod random_max;
 mod ring;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

@@ -17,8 +17,6 @@ mod client;
 mod message;
 mod note;
 mod site;
-#[cfg(test)]
-mod tests;
 mod witness;
 
 pub use client::{Client, PendingWrite};

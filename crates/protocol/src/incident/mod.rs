@@ -21,8 +21,6 @@ mod host;
 mod message;
 mod monitor;
 mod note;
-#[cfg(test)]
-mod tests;
 
 pub use balancer::{Attempt, Balancer};
 pub use client::{Console, ConsoleEntry, Customer};

@@ -22,8 +22,6 @@ mod resource;
 mod session;
 mod stable_storage;
 mod store;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

@@ -14,8 +14,6 @@ mod data;
 mod master;
 mod message;
 mod note;
-#[cfg(test)]
-mod tests;
 mod worker;
 
 use std::sync::Arc;

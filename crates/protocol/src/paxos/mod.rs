@@ -19,8 +19,6 @@ mod message;
 pub mod multi;
 mod note;
 mod proposer;
-#[cfg(test)]
-mod tests;
 
 pub use acceptor::{Acceptor, InstanceState};
 pub use ballot::{Ballot, Tally, Vote};

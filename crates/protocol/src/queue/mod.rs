@@ -25,8 +25,6 @@ mod log;
 mod message;
 mod note;
 mod producer;
-#[cfg(test)]
-mod tests;
 mod topic;
 mod transaction;
 pub mod work_queue;

@@ -12,8 +12,6 @@ mod client;
 mod message;
 mod note;
 mod replica;
-#[cfg(test)]
-mod tests;
 mod version;
 
 pub use client::{Client, Operation, PastRead, Phase};

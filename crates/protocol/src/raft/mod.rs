@@ -25,8 +25,6 @@ mod prevote;
 mod reads;
 mod server;
 mod snapshot;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

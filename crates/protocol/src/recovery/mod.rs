@@ -19,8 +19,6 @@ mod branch;
 mod client;
 mod message;
 mod note;
-#[cfg(test)]
-mod tests;
 
 pub use account::{Account, Checkpoint, Event, ProcessedOrder, TransferTotals};
 pub use branch::{BankBranch, BranchStorage, CheckpointRound, SnapshotInProgress};

@@ -17,8 +17,6 @@ mod manager;
 mod message;
 mod note;
 mod server;
-#[cfg(test)]
-mod tests;
 
 pub use client::{AckedWrite, Client, Operation};
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};

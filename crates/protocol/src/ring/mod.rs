@@ -56,9 +56,6 @@ pub mod placement;
 mod store;
 mod view;
 
-#[cfg(test)]
-mod tests;
-
 use std::ops::Range;
 use std::sync::Arc;
 

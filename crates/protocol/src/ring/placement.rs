@@ -18,8 +18,6 @@ use serde::Serialize;
 use sha1::{Digest, Sha1};
 
 mod proxies;
-#[cfg(test)]
-mod tests;
 
 pub use proxies::{FNV_64, Proxy, crc32, crc32_short, fnv};
 

@@ -16,8 +16,6 @@ mod message;
 mod note;
 mod order_service;
 mod service;
-#[cfg(test)]
-mod tests;
 
 use std::fmt;
 

@@ -15,8 +15,6 @@ mod note;
 mod notifier;
 mod scraper;
 mod service;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::{DisabledRules, Effects, Input, NodeId, Protocol, rules};
 pub use message::{Alert, AlertKind, Command, Message, Reply, SpanStatus, Timer, Trace};

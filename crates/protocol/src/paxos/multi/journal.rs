@@ -74,22 +74,3 @@ impl Serialize for Journal {
         self.entries().serialize(serializer)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn journal_equals_the_log_whatever_the_order_of_learning() {
-        let journal_of = |slots: Vec<u64>| {
-            let (mut journal, mut log) = (Journal::default(), BySlot::new());
-            for slot in slots {
-                log.insert(slot, Entry::Noop);
-                journal.record(slot, Entry::Noop, &log);
-                assert_eq!(journal.entries(), log);
-            }
-            journal
-        };
-        assert_eq!(journal_of((1..=80).collect()), journal_of((1..=80).rev().collect()));
-    }
-}

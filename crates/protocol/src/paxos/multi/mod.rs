@@ -17,8 +17,6 @@ mod message;
 mod note;
 mod proposer;
 mod replica;
-#[cfg(test)]
-mod tests;
 
 pub use acceptor::Acceptor;
 pub use client::{Client, PendingRequest};

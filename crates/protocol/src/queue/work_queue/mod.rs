@@ -19,8 +19,6 @@
 mod broker;
 mod message;
 mod publisher;
-#[cfg(test)]
-mod tests;
 mod worker;
 
 pub use broker::{Broker, Channel, QueuedMessage};

@@ -1,11 +1,11 @@
-//! Unit tests of server selection, health checking, retries and request completion.
+//! Tests of server selection, health checking, retries and request completion.
 
 use std::collections::BTreeSet;
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{ChaosStep, Network, TestCluster, TestOracle, TestRng, c, n};
+use faultscope_protocol::balance::*;
 
 fn new_cluster(params: Params, clients: u16) -> TestCluster<Balance, CompletedRequests> {
     let registries = u16::from(params.registry().is_some());
@@ -299,13 +299,53 @@ fn requests_complete_once_under_random_faults() {
 
 #[test]
 fn exponential_samples_have_expected_mean_and_tail() {
-    let mut cluster = new_cluster(Params { is_exponential: true, ..Params::default() }, 1);
-    let times = cluster.with_machine(c(1), |_, fx, _| {
-        (0..20_000).map(|_| sample_duration_us("test", 10_000, fx)).collect::<Vec<u64>>()
-    });
-    let times = times.expect("the client should be up");
+    let mut cluster =
+        new_cluster(Params { is_exponential: true, service_us: 10_000, ..Params::default() }, 1);
+    let service_time_us = |number| {
+        let work = Timer::Work(n(1), number);
+        cluster.inject_message(n(1), n(2), Message::Request { number, is_slow: false });
+        let time_us = cluster.nodes[&n(2)].timers[&work] - cluster.now_us;
+        cluster.fire(n(2), work);
+        time_us
+    };
+    let times: Vec<u64> = (0..20_000).map(service_time_us).collect();
     let mean_us = times.iter().sum::<u64>() / 20_000;
     assert!((9_700..10_300).contains(&mean_us), "{mean_us}");
     let tail_count = times.iter().filter(|&&time_us| time_us > 20_000).count();
     assert!((2_500..2_900).contains(&tail_count), "got {tail_count}, expected about 2,707");
+}
+
+#[test]
+fn opens_only_above_the_threshold_within_the_window() {
+    const WINDOW: u32 = 20;
+    let boot = || {
+        let breaker = Some(BreakerPosition::OutsideRetries);
+        new_cluster(Params { breaker, retries: 0, checks: HealthChecking::Active, ..Params::default() }, 1)
+    };
+    // Ends one forwarded request, and returns whether that opened the breaker.
+    let complete = |cluster: &mut TestCluster<Balance, CompletedRequests>, has_failed: bool| {
+        let (&number, call) = cluster.balancer(1).calls.iter().next().expect("a request should be pending");
+        let status = if has_failed { Status::Unavailable } else { Status::Ok };
+        cluster.inject_message(call.servers[0], n(1), Message::Response { number, status });
+        cluster.notes.drain(..).any(|(_, note)| matches!(note, Note::BreakerOpened { .. }))
+    };
+    let forward = |cluster: &mut TestCluster<Balance, CompletedRequests>, count: u32| {
+        for number in 0..u64::from(count) {
+            cluster.inject_message(c(1), n(1), Message::Request { number, is_slow: false });
+        }
+    };
+
+    let mut cluster = boot();
+    forward(&mut cluster, 1);
+    assert!(complete(&mut cluster, true), "there should be no minimum number of samples");
+
+    let mut cluster = boot();
+    forward(&mut cluster, 3 * WINDOW + 15);
+    for _ in 0..3 {
+        assert!(!(0..WINDOW).any(|index| complete(&mut cluster, index >= 14)), "30% should not open it");
+    }
+    assert!(!(0..13).any(|_| complete(&mut cluster, false)));
+    assert!(complete(&mut cluster, true) && !complete(&mut cluster, true));
+    let breaker = cluster.balancer(1).breaker;
+    assert_eq!((breaker.is_open, breaker.failures(), breaker.samples), (true, 7, WINDOW));
 }

@@ -1,12 +1,15 @@
 //! Tests of a small cluster under message loss, duplication, delay and reordering, partitions, pauses and
 //! crashes during writes. Every reply is checked, as is the final placement.
 
+mod placement;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{Note as _, Outcome, Reply as _};
+use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::ring::placement::Algorithm;
+use faultscope_protocol::ring::*;
 
 type Cluster = test_cluster::TestCluster<Ring, ReadOracle>;
 
@@ -136,7 +139,7 @@ impl Cluster {
     }
 
     fn store(&self, node: NodeId) -> &Store {
-        self.node(node).as_store().unwrap()
+        self.node(node).as_store().expect("the node should be a store")
     }
 
     fn coordinator(&self) -> &Store {
@@ -148,7 +151,7 @@ impl Cluster {
         for _ in 0..200 {
             self.run_workload(100_000, NO_FAULTS);
             let coordinator = self.coordinator();
-            let queue = coordinator.coordinator().unwrap().queue();
+            let queue = coordinator.coordinator().expect("the node should be the coordinator").queue();
             if coordinator.view().change().is_none() && queue.is_empty() {
                 self.advance_by(4_000_000);
                 return;
@@ -514,13 +517,19 @@ fn not_found_requires_a_miss_from_every_replica() {
 
 #[test]
 fn dead_nodes_are_excluded_from_reads_writes_and_transfers() {
-    let params = Params { replication_factor: 3, ..small_params(Algorithm::Ring) };
-    let members = vec![n(1), n(2), n(3), n(4), n(5)];
+    let params = Params { members: 5, replication_factor: 3, ..small_params(Algorithm::Ring) };
+    let mut cluster = Cluster::for_ring(params, 1, 5, 0);
+    for node in [n(3), n(4)] {
+        cluster.crash(node);
+        cluster.command(n(1), Command::Remove { node });
+    }
     for phase in [Phase::Copy, Phase::Switch] {
         let change = MembershipChange { kind: ChangeKind::Remove, node: n(3), phase };
-        let dead = faultscope_core::collections::VecSet::from([n(3), n(4)]);
-        let (members, change) = (members.clone(), Some(change));
-        let view = View::new(&params, 2, Membership { members, dead, change, ..Membership::default() });
+        while cluster.node(n(1)).view().change() != Some(change) {
+            assert!(cluster.next_event() && cluster.now_us < 60_000_000, "{change:?} should be reached");
+        }
+        let view = cluster.node(n(1)).view();
+        assert!(view.members().len() == 5 && view.dead().iter().eq(&[n(3), n(4)]));
         for key in 0..160 {
             let (reads, writes) = (view.read_set(key), view.write_set(key));
             assert!(!reads.is_empty() && reads.iter().all(|node| writes.contains(node)));

@@ -1,9 +1,9 @@
 //! Message-level tests for the store, the mutex and the resource.
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{ChaosStep, Envelope, Network, TestCluster, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::lock::*;
 
 /// A single node under test, whose outgoing messages stay queued for inspection.
 struct Fixture {

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::replication::*;
 
 /// Data servers n1 to n3, the manager n4 and one client.
 type Cluster = test_cluster::TestCluster<Replication, SafetyOracle>;

@@ -1,9 +1,11 @@
-//! Unit tests of when each detector suspects a peer and when it trusts it again.
+//! Tests of when each detector suspects a peer and when it trusts it again.
 
-use faultscope_core::Note as _;
+mod monitor;
 
-use super::*;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
+
 use crate::test_cluster::{self, ChaosStep, Network, TestRng, n};
+use faultscope_protocol::detector::*;
 
 type Cluster = test_cluster::TestCluster<Member>;
 

@@ -1,12 +1,13 @@
-//! Unit tests of placement, fault masking, and automatic and manual remediation.
+//! Tests of placement, fault masking, and automatic and manual remediation.
 
-use super::*;
 use crate::test_cluster::{self, c, n};
+use faultscope_core::DisabledRules;
+use faultscope_protocol::incident::*;
 
 type Cluster = test_cluster::TestCluster<IncidentNode>;
 
 fn new_cluster(params: Params, clients: u16) -> Cluster {
-    Cluster::new(params, &[(1, BALANCER), (1, MONITOR), (MACHINE_COUNT * HOSTS_PER_MACHINE, HOST)], clients)
+    Cluster::new(params, &[(1, BALANCER), (1, MONITOR), (hosts().count() as u16, HOST)], clients)
 }
 
 /// Returns a cluster with c2 as the on-call console.

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
+use faultscope_core::{DisabledRules, NodeId};
+use faultscope_protocol::queue::work_queue::*;
 
 /// The broker n1, workers n2 and n3, and a publisher c1.
 type Cluster = test_cluster::TestCluster<WorkQueueNode, ProcessedCounts>;

@@ -6,9 +6,11 @@ use std::collections::BTreeMap;
 use faultscope_core::NodeId;
 use faultscope_testing::by_tier;
 
-use super::super::{Command, Entry, LogOperation, Note, Params, Raft, Reply, Role, Server, Stable, Value};
 use super::{JOINT, MEMBERSHIP, PRE_VOTE, READ_INDEX, Rule, without};
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::raft::{
+    Command, Entry, LogOperation, Note, Params, Raft, Reply, Role, Server, Stable, Value,
+};
 
 type Cluster = test_cluster::TestCluster<Raft, SafetyOracle>;
 

@@ -1,12 +1,19 @@
 //! Independently computed golden values, consistent hashing invariants over random node sets, and statistical
 //! checks.
 
-use super::*;
+use std::collections::BTreeMap;
+
+use faultscope_protocol::ring::placement::*;
 
 const KEYS: [&str; 6] = ["0", "1", "2", "alpha", "beta", "键"];
 
 fn four_nodes(algorithm: Algorithm) -> Placement {
     Placement::new(PlacementScheme::new(algorithm), ["n1", "n2", "n3", "n4"])
+}
+
+/// Returns the hash of `text` on the default ring.
+fn sha1_position(text: &str) -> u64 {
+    PlacementScheme::new(Algorithm::Ring).position(text, 0)
 }
 
 fn positions(scheme: PlacementScheme) -> Vec<u64> {
@@ -136,6 +143,10 @@ fn rendezvous_and_by_position_match_golden_values() {
 /// ```
 #[test]
 fn jump_matches_reference_implementation() {
+    let jump = |key, count: usize| {
+        Placement::new(PlacementScheme::new(Algorithm::Jump), (0..count).map(|node| node.to_string()))
+            .owner(key)
+    };
     let numbers = |key, counts: std::ops::RangeInclusive<usize>| -> Vec<u32> {
         counts.filter_map(|count| jump(key, count)).collect()
     };
@@ -324,9 +335,10 @@ fn handles_empty_and_duplicate_node_lists() {
         assert_eq!(Algorithm::from_name(algorithm.name()), Some(algorithm));
     }
     assert_eq!(Algorithm::from_name("mod_n"), None);
-    assert_eq!(parse_decimal("18446744073709551616"), None);
-    assert_eq!(parse_decimal("+1"), None);
-    assert_eq!(parse_decimal(""), None);
+    // A key that is not a 64-bit decimal number is hashed.
+    for key in ["18446744073709551616", "+1", ""] {
+        assert_eq!(PlacementScheme::new(Algorithm::ModN).position(key, 0), sha1_position(key), "{key:?}");
+    }
 }
 
 #[test]
@@ -486,4 +498,46 @@ fn next_points_are_distinct_but_may_be_too_few() {
         Placement::new(PlacementScheme::new(Algorithm::Ring), [""; 0]).next_points(0, 2),
         Vec::<u32>::new()
     );
+}
+
+/// Returns the server numbers that own `user:0`, `user:37`, `user:74` and so on.
+fn proxy_owners(algorithm: Algorithm, proxy: Proxy, servers: &[&str]) -> String {
+    let scheme = PlacementScheme { proxy, virtual_nodes: 16, ..PlacementScheme::new(algorithm) };
+    let placement = Placement::new(scheme, servers.iter().copied());
+    let owner = |key: u32| placement.owner(scheme.position(&format!("user:{}", key * 37), 0));
+    let owners = (0..48).filter_map(owner);
+    owners.map(|owner| servers[owner as usize].trim_start_matches('n')).collect()
+}
+
+/// The expected owners were recorded from HAProxy 2.6.12 with `balance hdr(k)` and self-identifying
+/// servers.
+#[test]
+fn owners_match_haproxy() {
+    let all = ["n1", "n2", "n3", "n4"];
+    for (algorithm, proxy, servers, expected) in [
+        (Algorithm::ByPosition, Proxy::Haproxy, &all[..], "421122114331331221413341432143341211144131131344"),
+        (Algorithm::Ring, Proxy::Haproxy, &all[..], "421122114331331221413341432143341211144131131344"),
+        (
+            Algorithm::Unmixed,
+            Proxy::HaproxySdbm,
+            &all[..],
+            "144111111111111111111111111122222222222222222222",
+        ),
+        (
+            Algorithm::Unmixed,
+            Proxy::HaproxyDjb2,
+            &all[..],
+            "333444444444444444444444444444444444444444444444",
+        ),
+        // With the first server removed, without and then with IDs.
+        (
+            Algorithm::ByPosition,
+            Proxy::Haproxy,
+            &all[1..],
+            "432233222442442332324422443224422322233242242432",
+        ),
+        (Algorithm::Ring, Proxy::Haproxy, &all[1..], "423222444333334223433342432343343223244332332344"),
+    ] {
+        assert_eq!(proxy_owners(algorithm, proxy, servers), expected, "{algorithm:?} {proxy:?} {servers:?}");
+    }
 }

@@ -1,7 +1,8 @@
-//! Unit tests of alert timing, staleness and fault localisation.
+//! Tests of alert timing, staleness and fault localisation.
 
-use super::*;
 use crate::test_cluster::{self, c, n};
+use faultscope_core::DisabledRules;
+use faultscope_protocol::detector::monitor::*;
 
 type Cluster = test_cluster::TestCluster<MonitoringNode>;
 

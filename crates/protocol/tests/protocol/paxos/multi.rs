@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
-use crate::paxos::ACCEPTOR;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use faultscope_protocol::paxos::multi::*;
+use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 
 const CLIENT: NodeId = NodeId::client(1);
 
@@ -105,15 +105,32 @@ fn new_leader_fills_gaps_and_reproposes_accepted_entries() {
 #[test]
 fn duplicate_command_is_applied_once() {
     let (one, two) = (Command::Write { key: 0, value: 1 }, Command::Write { key: 0, value: 2 });
-    let mut replica = LogReplica::new(Journal::default());
+    let mut cluster = Cluster::with_defaults();
     for (slot, op, body) in [(1, 1, one), (2, 2, two), (3, 1, one)] {
-        assert!(replica.learn(slot, Entry::Command { client: CLIENT, op, body }));
+        let entry = Entry::Command { client: CLIENT, op, body };
+        cluster.inject_message(n(1), n(6), Message::Chosen { slot, entry });
+        assert!(cluster.has_note(n(6), Note::Learned { slot, entry }));
     }
+    let replica = cluster.node(n(6)).replica().expect("n6 should be a learner");
     assert_eq!((replica.keys[&0], replica.chosen_below), (2, 4));
     assert_eq!(
         (replica.cached_result(CLIENT, 2), replica.cached_result(CLIENT, 1)),
         (Some(Value::Written), None)
     );
+}
+
+#[test]
+fn journal_equals_the_log_whatever_the_order_of_learning() {
+    let journal_of = |slots: Vec<u64>| {
+        let (mut cluster, mut log) = (Cluster::with_defaults(), BySlot::new());
+        for slot in slots {
+            log.insert(slot, Entry::Noop);
+            cluster.inject_message(n(1), n(6), Message::Chosen { slot, entry: Entry::Noop });
+            assert_eq!(cluster.nodes[&n(6)].disk.log.entries(), log);
+        }
+        cluster.nodes[&n(6)].disk.log.clone()
+    };
+    assert_eq!(journal_of((1..=80).collect()), journal_of((1..=80).rev().collect()));
 }
 
 fn random_run(without: DisabledRules, seed: u64) -> Cluster {

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{Note as _, Outcome, Reply as _};
+use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::quorum::*;
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
 type Cluster = test_cluster::TestCluster<Quorum, StaleReadOracle>;

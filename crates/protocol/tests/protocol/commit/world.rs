@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::commit::{
+use crate::test_cluster::{TestCluster, TestOracle, n};
+use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Reply, Rule,
     Stable, TransactionCost, TransactionId, TransferPart, Variant,
 };
-use crate::test_cluster::{TestCluster, TestOracle, n};
 
 #[derive(Default)]
 pub(super) struct CommitOracle {

@@ -1,10 +1,13 @@
 //! Scripted tests of the replicated log, followed by randomised runs with crashes, message loss and
 //! duplication.
 
+mod work_queue;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
+use faultscope_core::{DisabledRules, NodeId};
+use faultscope_protocol::queue::*;
 
 /// The controller n1, the brokers n2 to n4, a producer c1, and consumers.
 type Cluster = test_cluster::TestCluster<Queue, ProcessedRecords>;

@@ -1,12 +1,12 @@
-//! Unit tests of the election algorithms. Messages are delivered in order, and timers fire only when none are
+//! Tests of the election algorithms. Messages are delivered in order, and timers fire only when none are
 //! in flight. Expected message counts come from the literature.
 
 use std::collections::BTreeMap;
 
-use faultscope_core::{Message as _, Note as _};
+use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use faultscope_protocol::election::*;
 
 type Cluster = test_cluster::TestCluster<Election, MessageCounts>;
 

@@ -1,12 +1,14 @@
 //! Tests of single-decree Paxos: scripted scenarios, and random runs with crashes, loss and duplication.
 
+mod multi;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use faultscope_core::{Message as _, Note as _};
+use faultscope_core::{DisabledRules, Message as _, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use faultscope_protocol::paxos::*;
 
 const INSTANCE: u64 = 1;
 

@@ -3,11 +3,11 @@
 mod random;
 mod world;
 
-use faultscope_core::{Message as _, Outcome, Reply as _};
+use faultscope_core::{Message as _, NodeId, Outcome, Reply as _};
 use world::{CLIENT, World, t, transfer, without};
 
-use super::*;
 use crate::test_cluster::n;
+use faultscope_protocol::commit::*;
 
 type Envelope = crate::test_cluster::Envelope<Message>;
 
@@ -548,7 +548,7 @@ fn longest_log(world: &World) -> usize {
         Stable::Participant(disk) => disk.log.iter().count(),
         Stable::Blank | Stable::Client(_) => 0,
     });
-    records.max().unwrap()
+    records.max().expect("the cluster should have a server")
 }
 
 #[test]

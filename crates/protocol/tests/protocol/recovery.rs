@@ -1,11 +1,11 @@
-//! Unit tests with manual message delivery, and random runs that must conserve money.
+//! Tests with manual message delivery, and random runs that must conserve money.
 
 use std::collections::BTreeSet;
 
-use faultscope_core::{NodeId, Note as _};
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::recovery::*;
 
 /// A cluster of three branches and two clients.
 type Cluster = test_cluster::TestCluster<RecoveryNode, CompletedOrders>;

@@ -1,12 +1,12 @@
-//! Unit tests with manual message delivery, and random runs with crashes, loss and duplication.
+//! Tests with manual message delivery, and random runs with crashes, loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
-use crate::replication::Write;
 use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::failover::*;
+use faultscope_protocol::replication::Write;
 
 /// A cluster of the sites n1 and n2, the witness n3 and one client.
 type Cluster = test_cluster::TestCluster<Failover, Oracle>;

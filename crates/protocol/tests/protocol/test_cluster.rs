@@ -1,4 +1,4 @@
-//! An in-memory cluster for protocol unit tests: nodes with disks and timers, and the messages between them.
+//! An in-memory cluster for protocol tests: nodes with disks and timers, and the messages between them.
 //!
 //! A test can mix three ways of driving it. *Manual* control ([`TestCluster::deliver_at`],
 //! [`TestCluster::settle`], [`TestCluster::fire`], [`TestCluster::crash`]) picks each event explicitly.

@@ -2,9 +2,11 @@
 //! early timeouts.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use faultscope_core::{DisabledRules, Input, NodeId};
+use faultscope_protocol::coordination::*;
 
 type Cluster = test_cluster::TestCluster<Coordination, AgreementOracle>;
 type Envelope = test_cluster::Envelope<Message>;
@@ -322,7 +324,11 @@ fn client_follows_one_leader_hint_per_timeout() {
     cluster.fire(c(1), Timer::Ping);
     cluster.settle();
     let index = cluster.client(c(1)).server_index;
-    let server = cluster.params.server_at(index).expect("the ensemble should not be empty");
+    let server = cluster
+        .params
+        .ensemble()
+        .nth(index as usize % usize::from(cluster.params.count))
+        .expect("the ensemble should not be empty");
     for leader in [n(2), n(3), n(2)] {
         let body = Message::NotLeader { leader: Some(leader) };
         cluster.inject_message(server, c(1), body.clone());

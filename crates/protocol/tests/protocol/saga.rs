@@ -1,9 +1,9 @@
 //! Tests that orders complete or roll back and that money is conserved.
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, c, n};
+use faultscope_protocol::saga::*;
 
 const BOOK: Order = Order { client: NodeId::client(1), number: 1, is_return: false };
 

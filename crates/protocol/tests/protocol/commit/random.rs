@@ -5,8 +5,8 @@ use faultscope_core::DisabledRules;
 use faultscope_testing::by_tier;
 
 use super::world::{World, without};
-use crate::commit::{BeginRecipient, Command, Params, Reply, Rule, TransferPart, Variant};
 use crate::test_cluster::{ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
+use faultscope_protocol::commit::{BeginRecipient, Command, Params, Reply, Rule, TransferPart, Variant};
 
 const PARTICIPANTS: u16 = 3;
 const CLIENTS: u16 = 2;

@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, Input, NodeId};
 
-use super::{
+use crate::test_cluster::{self, n};
+use faultscope_protocol::raft::{
     Command, Entry, Log, LogOperation, MemberSet, MembershipConfig, MembershipMode, Message, Note, Params,
     Raft, ReadMode, Reply, Role, Rule, Server, Snapshot, Stable, Timer, Value, lease_us,
 };
-use crate::test_cluster::{self, n};
 
 const PRE_VOTE: Params = Params { pre_vote: true, ..Params::PAPER };
 const READ_INDEX: Params = Params { reads: ReadMode::ReadIndex, ..Params::PAPER };
@@ -670,13 +670,18 @@ fn cluster_in_joint_consensus() -> Cluster {
     cluster
 }
 
+/// Returns whether the server's latest configuration is committed and not joint.
+fn is_config_settled(server: &Server) -> bool {
+    server.config.index <= server.commit_index && server.config.outgoing.is_empty()
+}
+
 /// Elects n2 without n1 and lets it complete the change.
 fn finish_without_n1(cluster: &mut Cluster) {
     cluster.expire_leader_contact();
     cluster.time_out(2);
     cluster.deliver_among(&[2, 3, 4]);
     assert_eq!((cluster.server(2).role, cluster.members(2)), (Role::Leader, vec![1, 2, 3, 4]));
-    assert!(cluster.server(2).is_config_settled());
+    assert!(is_config_settled(cluster.server(2)));
     assert!(cluster.replies.is_empty(), "only n1 can respond to its direct command");
 }
 
@@ -711,7 +716,7 @@ fn direct_command_gets_no_reply_after_crash() {
             cluster.deliver_among(&[1, 2, 3, 4]);
         }
         let server = cluster.server(leader);
-        assert!(server.role == Role::Leader && server.is_config_settled());
+        assert!(server.role == Role::Leader && is_config_settled(server));
         assert_eq!((cluster.members(1), cluster.replies.len()), (vec![1, 2, 3, 4], 0));
     }
 }

@@ -1,11 +1,12 @@
 //! Scripted `MapReduce` tests, followed by randomised runs with crashes, message loss and duplication.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use faultscope_core::Note as _;
+use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use super::*;
 use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use faultscope_protocol::mapreduce::*;
 
 /// A cluster of the master n1 and its workers.
 type Cluster = test_cluster::TestCluster<MapReduce, JobOracle>;

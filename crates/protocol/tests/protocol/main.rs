@@ -1,0 +1,22 @@
+//! Tests of the protocols through their public interfaces, in one module per protocol.
+//!
+//! They form one integration test because unit tests would compile the library a second time.
+
+mod balance;
+mod commit;
+mod coordination;
+mod detector;
+mod election;
+mod failover;
+mod incident;
+mod lock;
+mod mapreduce;
+mod paxos;
+mod queue;
+mod quorum;
+mod raft;
+mod recovery;
+mod replication;
+mod ring;
+mod saga;
+mod test_cluster;
