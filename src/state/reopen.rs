@@ -99,7 +99,7 @@ mod tests {
         for session in sessions() {
             let reopened = with_setting(&session, "loss_ppm", "1000").unwrap();
             assert_eq!(
-                reopened.session.settings().number(faultscope_framework::lab::schema::engine::LOSS_PPM),
+                reopened.session.settings().read(faultscope_framework::lab::schema::engine::LOSS_PPM),
                 1_000
             );
             assert_eq!(reopened.session.run().actions(), session.run().actions());

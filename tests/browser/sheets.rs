@@ -44,7 +44,7 @@ fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
     fill_and_submit(&mut page, "#set-loss_ppm", "2.5");
     wait_for_url(&mut page, "loss_ppm=25000", true);
     page.wait_for("!document.querySelector('.setting.wrong')");
-    assert_eq!(native_session(&mut page).settings().number(LOSS_PPM), 25_000);
+    assert_eq!(native_session(&mut page).settings().read(LOSS_PPM), 25_000);
 
     fill_and_submit(&mut page, "#set-seed", "x");
     page.wait_for("document.querySelector('#set-seed-help[role=alert]')");

@@ -254,10 +254,16 @@ impl Generator {
     /// Returns the source of all named constants and functions.
     fn items(&self) -> String {
         let mut items = format!("{}{}", self.texts, self.functions);
+        if !self.settings.is_empty() {
+            // A setting's type, bounds and default may name whatever the including module imports.
+            items += &format!(
+                "pub(crate) mod setting {{\n#[allow(unused_imports)] use super::*;\n{}}}\n",
+                self.settings
+            );
+        }
         for (name, list) in [
             ("variant", &self.variants),
             ("experiment", &self.experiments),
-            ("setting", &self.settings),
             ("command", &self.commands),
             ("command_name", &self.command_names),
             ("argument", &self.arguments),
@@ -355,7 +361,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "property" => &["en:", "zh:", "description", "evidence"],
         "term" => &["en:", "zh:", "legend"],
         "variant" => &["en:", "zh:", "description", "flaw", "code"],
-        "setting" => &["en:", "zh:", "help", "kind", "option"],
+        "setting" => &["en:", "zh:", "type", "default", "at-most", "help", "option"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
         "metric" => &["expression", "en:", "zh:"],

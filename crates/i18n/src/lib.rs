@@ -38,7 +38,7 @@
 //! | `text ID`† | the constant `ID` | |
 //! | `format NAME TYPE` | the function `NAME` | see below |
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
-//! | `setting KEY`† | `setting::KEY`; for a choice, also the enum `setting::Key` | `help`†, (`kind range` or `kind text`), (`option VALUE`† for each choice) |
+//! | `setting KEY`† | `setting::KEY` | `help`†, and see [Settings](#settings) |
 //! | `command ID`†, `argument ID`† | `command::ID` and the pattern `command_name::ID`, `argument::ID` | |
 //! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
 //! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
@@ -71,6 +71,33 @@
 //!   - if SETNX(lock, me):
 //!   --! DEL(lock)  @ released
 //! ```
+//!
+//! # Settings
+//!
+//! A `setting` block declares the setting's type, bounds and default. Bounds and defaults are Rust expressions,
+//! evaluated at compile time with the imports of the module that includes the catalogue. If the protocol has a
+//! default for the parameter, refer to it instead of repeating it.
+//!
+//! ```text
+//! setting replicas  en: Replicas  zh: 副本数
+//!   type u8 1..=9
+//!   default Params::DEFAULT.replicas
+//!   at-most servers
+//!   help  en: How many servers store each key.  zh: 每个键存放在几台服务器上。
+//! ```
+//!
+//! | `type` | Is read as | Notes |
+//! |---|---|---|
+//! | `INTEGER MIN..=MAX` | `u8`, `u16`, `u32`, `u64` or `i32` | `at-most KEY` caps it at an earlier setting |
+//! | `ppm INTEGER MIN..=MAX` | the same | parts per million, shown as a percentage |
+//! | `duration` | `u64` microseconds | 1 ms to 10 minutes, unless `MIN..` or `MIN..=MAX` follows |
+//! | `duration-range` | `(u64, u64)` | half-open; bounds as for `duration` |
+//! | `text MAX-WORDS`, `verbatim-text MAX-WORDS` | `&str` | verbatim text keeps case and punctuation |
+//! | `code` | `&str` | a coding task's program; takes no `default` |
+//!
+//! A choice has one `option ID VALUE`† per option, and a Rust type such as `bool` or a protocol's enum as its
+//! `type`. The value may be omitted if it is the enum's variant of the same name. Without a `type`, the block
+//! also defines the enum `setting::Key`. Without a `default`, the first option is the default.
 //!
 //! # Formatting enums
 //!

@@ -201,9 +201,9 @@ fn is_satisfied(constraint: &SettingConstraint, settings: &Settings) -> bool {
 /// Returns `settings` with a latency range that covers every possible delay. Only a uniform distribution stays
 /// within the configured range, and reordering works by delaying messages.
 fn with_worst_case_latency(settings: &Settings) -> Settings {
-    let (low_us, high_us) = settings.range(engine::LATENCY_US);
-    let latency = Latency { distribution: settings.choice(engine::LATENCY_SHAPE), range_us: low_us..high_us };
-    let factor = if settings.number(engine::REORDER_PPM) > 0 { REORDERING_FACTOR } else { 1 };
+    let (low_us, high_us) = settings.read(engine::LATENCY_US);
+    let latency = Latency { distribution: settings.read(engine::LATENCY_SHAPE), range_us: low_us..high_us };
+    let factor = if settings.read(engine::REORDER_PPM) > 0 { REORDERING_FACTOR } else { 1 };
     let mut worst = settings.clone();
     worst.set(engine::LATENCY_US.key, SettingValue::Range(low_us, latency.max_us().saturating_mul(factor)));
     worst

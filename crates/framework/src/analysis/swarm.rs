@@ -168,7 +168,7 @@ impl Trial {
         };
         let mut actions = self.actions();
         let end_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us + 1).max(self.until_us);
-        actions.insert(0, loss(0, self.settings.number(engine::LOSS_PPM) as u32));
+        actions.insert(0, loss(0, self.settings.read(engine::LOSS_PPM)));
         actions.push(loss(end_us, 0));
         self.settings.set(engine::LOSS_PPM.key, SettingValue::Number(0));
         Self { faults: FaultPlan::Scheduled(actions), ..self }

@@ -15,7 +15,7 @@ use serde_json::{Map, Value, json};
 use self::strings::{setting, variant};
 use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
-use crate::lab::model::{LabAssumptions, LabModel, TypedCluster, VariantRow};
+use crate::lab::model::{LabAssumptions, LabModel, TypedCluster};
 use crate::lab::schema::{Setting, Settings, engine_settings};
 use crate::lab::view::{Formatters, LabView, StateFn};
 use crate::lab::{Assumptions, ClusterSpec, Lab};
@@ -133,16 +133,8 @@ impl Protocol for Player {
 /// The ball lab and its two variants.
 pub static LAB: Lab = Lab {
     variants: &[
-        &VariantRow {
-            info: &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]),
-            preset: &[],
-            model: BallModel { retries: true },
-        },
-        &VariantRow {
-            info: &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]),
-            preset: &[],
-            model: BallModel { retries: false },
-        },
+        &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]).row(BallModel { retries: true }),
+        &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]).row(BallModel { retries: false }),
     ],
     preview_spec: "ball:again;r1;s1",
     opening: "ball:again;r1;s1;players=3",
@@ -175,17 +167,17 @@ impl LabModel for BallModel {
     type Machine = Player;
 
     fn settings(&self) -> Vec<Setting> {
-        let own = [setting::PLAYERS.number(2..=9, 5), setting::HOLD_US.micros(5_000)];
+        let own = [setting::PLAYERS.schema(), setting::HOLD_US.schema()];
         own.into_iter().chain(engine_settings((1_000, 5_000), (0, 1_000))).collect()
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Player> {
         let params = Params {
-            hold_us: settings.number(setting::HOLD_US),
+            hold_us: settings.read(setting::HOLD_US),
             retry_timeout_us: self.retries.then(|| settings.round_trip_us() + 1_000),
         };
         let factory = TypedFactory::without_commands(params);
-        ClusterSpec::new(&[(settings.number(setting::PLAYERS) as u16, 0)], 0, factory)
+        ClusterSpec::new(&[(settings.read(setting::PLAYERS), 0)], 0, factory)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

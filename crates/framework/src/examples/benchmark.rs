@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 
 use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
-use crate::lab::model::{LabAssumptions, LabModel, TypedCluster, VariantRow};
+use crate::lab::model::{LabAssumptions, LabModel, TypedCluster};
 use crate::lab::schema::{Setting, Settings};
 use crate::lab::view::{Formatters, LabView, StateFn};
 use crate::lab::{Assumptions, ClusterSpec, Correctness, Lab, LabFamily, MessageKind, Variant, VariantInfo};
@@ -203,8 +203,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
 };
 
 /// The only variant of the large-cluster lab.
-pub static LARGE_CLUSTER_VARIANT: &dyn Variant =
-    &VariantRow { info: &INFO, preset: &[], model: LargeClusterModel };
+pub static LARGE_CLUSTER_VARIANT: &dyn Variant = &INFO.row(LargeClusterModel);
 
 struct LargeClusterModel;
 

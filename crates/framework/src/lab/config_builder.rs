@@ -10,7 +10,7 @@ use faultscope_sim::{
 
 use crate::lab::i18n::Lang;
 use crate::lab::open_error::OpenError;
-use crate::lab::schema::{Setting, SettingValue, Settings, engine};
+use crate::lab::schema::{Preset, Setting, SettingValue, Settings, engine};
 use crate::lab::{Lab, Variant, properties};
 
 /// Returns whether `key` belongs only to other variants of the lab. A run spec that sets it still opens, and
@@ -58,7 +58,7 @@ pub fn parse_settings<'a>(
     }
     for setting in schema {
         let Some(limit) = setting.limit else { continue };
-        let (value, max) = (settings.number_by_name(setting.key), settings.number_by_name(limit));
+        let (value, max) = (settings.number_or(setting.key, 0), settings.number_or(limit, u64::MAX));
         if value > max && explicit_keys.contains(&setting.key) {
             return Err(OpenError::BadSetting(
                 setting.key,
@@ -82,8 +82,8 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
             .filter(|id| id.is_client() == clients)
             .collect()
     };
-    let (latency_low, latency_high) = settings.range(engine::LATENCY_US);
-    let (disk_low, disk_high) = settings.range(engine::DISK_US);
+    let (latency_low, latency_high) = settings.read(engine::LATENCY_US);
+    let (disk_low, disk_high) = settings.read(engine::DISK_US);
     SimConfig {
         seed,
         servers: ids(false),
@@ -92,19 +92,19 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
         factory: cluster.factory,
         network: NetworkConfig {
             latency: Latency {
-                distribution: settings.choice(engine::LATENCY_SHAPE),
+                distribution: settings.read(engine::LATENCY_SHAPE),
                 range_us: latency_low..latency_high,
             },
-            loss_ppm: settings.number(engine::LOSS_PPM) as u32,
-            duplicate_ppm: settings.number(engine::DUPLICATE_PPM) as u32,
-            reorder_ppm: settings.number(engine::REORDER_PPM) as u32,
-            fifo: settings.choice(engine::FIFO) == engine::Fifo::Kept,
+            loss_ppm: settings.read(engine::LOSS_PPM),
+            duplicate_ppm: settings.read(engine::DUPLICATE_PPM),
+            reorder_ppm: settings.read(engine::REORDER_PPM),
+            fifo: settings.read(engine::FIFO),
         },
         disk: DiskConfig { force_us: disk_low..disk_high, lazy_us: cluster.writeback_delay_us },
         manual,
         properties: properties(variant, settings),
         symmetry: variant.symmetry(settings),
-        nodes: assign_zones(cluster.nodes, settings.number(engine::ZONES)),
+        nodes: assign_zones(cluster.nodes, u64::from(settings.read(engine::ZONES))),
     }
 }
 
@@ -192,21 +192,19 @@ pub fn nemesis(
     Nemesis::new(seed, kinds, 200_000.min(end_us)..end_us, max_down).with_max_timeout(wait_us)
 }
 
-/// Setting overrides for a trial, as keys and values in run spec syntax.
-pub type SettingOverrides = Vec<(&'static str, String)>;
-
 /// Creates a run for a trial, with the given overrides and no properties.
 ///
 /// # Panics
 /// If the variant does not accept an override.
 pub fn trial_run(
     variant: &dyn Variant,
-    overrides: &[(&'static str, String)],
+    overrides: &[Preset],
     seed: u64,
     actions: Vec<ScheduledAction>,
 ) -> Run {
+    let pairs: Vec<_> = overrides.iter().map(|preset| (preset.key, preset.text())).collect();
     let settings =
-        parse_settings(&variant.settings(), overrides.iter().map(|(key, value)| (*key, value.as_str())));
+        parse_settings(&variant.settings(), pairs.iter().map(|(key, value)| (*key, value.as_str())));
     let settings = settings.unwrap_or_else(|error| panic!("{}", error.message(Lang::En)));
     let mut config = build_config(variant, &settings, seed, false);
     config.properties.clear();

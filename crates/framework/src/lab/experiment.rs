@@ -1,7 +1,7 @@
 //! Experiment definitions: settings, data series, and trials as functions of a seed.
 
 use crate::lab::i18n::LocalizedText;
-use crate::lab::schema::{Setting, Settings};
+use crate::lab::schema::{Preset, PresetValue, Setting, Settings};
 use crate::strings;
 
 /// A repeatable measurement that a lab offers.
@@ -78,6 +78,11 @@ impl ProductPreset {
     /// Returns the key-value pairs that the preset's run spec overrides.
     pub fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
         self.run.split(';').filter(|field| !field.starts_with('@')).filter_map(|field| field.split_once('='))
+    }
+
+    /// Returns [`ProductPreset::settings`] as overrides for a trial.
+    pub fn overrides(&self) -> Vec<Preset> {
+        self.settings().map(|(key, value)| Preset::new(key, PresetValue::Text(value))).collect()
     }
 }
 

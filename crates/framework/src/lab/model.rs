@@ -15,7 +15,7 @@ use crate::lab::i18n::Lang;
 use crate::lab::impact::ImpactMeter;
 use crate::lab::on_call_console::OnCallConsole;
 use crate::lab::request_liveness::StallReason;
-use crate::lab::schema::{CommandSchema, Setting, Settings, preset};
+use crate::lab::schema::{CommandSchema, Preset, Setting, Settings, with_presets};
 use crate::lab::view::LabView;
 use crate::lab::{
     ClusterSpec, CommandConstraint, ConservedQuantity, Correctness, LabFault, MIN_SETTLE_TIME_US,
@@ -137,14 +137,27 @@ pub trait LabAssumptions: LabModel {
     }
 }
 
-/// One row of a lab's table of variants.
+/// One row of a lab's table of variants. Create it with [`VariantInfo::row`].
 pub struct VariantRow<M> {
-    /// The description, assumptions and claims.
-    pub info: &'static VariantInfo,
-    /// The settings whose defaults differ from the model's. See [`preset`].
-    pub preset: &'static [(&'static str, &'static str)],
+    info: &'static VariantInfo,
+    presets: &'static [Preset],
     /// The protocol-specific code and data.
     pub model: M,
+}
+
+impl VariantInfo {
+    /// Creates the row of the variant that runs `model` with the model's default settings.
+    pub const fn row<M>(&'static self, model: M) -> VariantRow<M> {
+        VariantRow { info: self, presets: &[], model }
+    }
+}
+
+impl<M> VariantRow<M> {
+    /// Gives the settings whose defaults differ from the model's.
+    pub const fn preset(mut self, presets: &'static [Preset]) -> Self {
+        self.presets = presets;
+        self
+    }
 }
 
 impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
@@ -153,7 +166,7 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     }
 
     fn settings(&self) -> Vec<Setting> {
-        preset(self.model.settings(), self.preset)
+        with_presets(self.model.settings(), self.presets)
     }
 
     fn commands(&self) -> &'static [CommandSchema] {

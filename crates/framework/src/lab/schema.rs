@@ -1,16 +1,20 @@
 //! Schemas for settings and commands, used to generate page controls and CLI flags and to validate links.
 
 pub mod engine;
+mod key;
+mod preset;
 
 use std::borrow::Cow;
 use std::fmt::{self, Display};
-use std::marker::PhantomData;
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{DisabledRules, Environment, NodeId, Protocol};
 use faultscope_sim::{ClientWorkload, ParseCommandError};
 
+pub use self::key::{Lookup, SettingKey, SettingStrings};
+pub(crate) use self::preset::PresetValue;
+pub use self::preset::{Preset, with_presets};
 use crate::lab::code_setting;
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::text_setting;
@@ -51,7 +55,7 @@ pub enum SettingKind {
     },
     /// One of a fixed list of options.
     Choice {
-        /// The option ids and labels. The first is the default.
+        /// The option ids and labels. The first is the default, unless there is a preset.
         options: &'static [(&'static str, LocalizedText)],
     },
     /// A set of disabled protocol rules, empty by default.
@@ -114,114 +118,6 @@ pub struct Setting {
     pub limit: Option<&'static str>,
 }
 
-/// The options of a choice setting. Implemented by the enums generated from a lab's `.i18n` file.
-pub trait Choice: Copy {
-    /// Looks up an option by the id used in run specs.
-    fn from_id(id: &str) -> Option<Self>;
-}
-
-/// The key and strings of a setting with values of type `T`, generated from the lab's `.i18n` file.
-///
-/// `T` is `u64` for a number, `(u64, u64)` for a range, `&str` for free text, or a [`Choice`].
-///
-/// ```
-/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
-/// let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
-/// assert_eq!(settings.number(engine::ZONES), 1);
-/// ```
-///
-/// A mistyped key does not compile:
-///
-/// ```compile_fail,E0425
-/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
-/// # let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
-/// settings.number(engine::ZONE);
-/// ```
-///
-/// Neither does a key of another kind:
-///
-/// ```compile_fail,E0308
-/// # use faultscope_framework::lab::schema::{Settings, engine, engine_settings};
-/// # let settings = Settings::defaults(&engine_settings((1_000, 5_000), (0, 0)));
-/// settings.number(engine::LATENCY_US);
-/// ```
-#[derive(Clone, Copy, Debug)]
-pub struct SettingKey<T> {
-    /// The key used in links and flags.
-    pub key: &'static str,
-    /// The display name.
-    pub title: LocalizedText,
-    /// One sentence of help text.
-    pub help: LocalizedText,
-    /// The options of a choice. The first is the default.
-    pub options: &'static [(&'static str, LocalizedText)],
-    value: PhantomData<T>,
-}
-
-impl<T: Copy> SettingKey<T> {
-    /// Creates a key. `options` is empty unless `T` is a [`Choice`].
-    pub const fn new(
-        key: &'static str,
-        title: LocalizedText,
-        help: LocalizedText,
-        options: &'static [(&'static str, LocalizedText)],
-    ) -> Self {
-        Self { key, title, help, options, value: PhantomData }
-    }
-
-    const fn build(self, unit: Unit, kind: SettingKind) -> Setting {
-        Setting { key: self.key, title: self.title, help: self.help, unit, kind, preset: None, limit: None }
-    }
-}
-
-impl SettingKey<u64> {
-    /// Creates a count setting.
-    pub const fn number(self, bounds: RangeInclusive<u64>, default: u64) -> Setting {
-        self.build(Unit::Count, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
-    }
-
-    /// Creates a fraction setting, in parts per million.
-    pub const fn ppm(self, bounds: RangeInclusive<u64>, default: u64) -> Setting {
-        self.build(Unit::Ppm, SettingKind::Number { min: *bounds.start(), max: *bounds.end(), default })
-    }
-
-    /// Creates a duration setting in microseconds, from 1 ms to [`MAX_DURATION_US`].
-    pub const fn micros(self, default: u64) -> Setting {
-        self.build(Unit::Micros, SettingKind::Number { min: 1_000, max: MAX_DURATION_US, default })
-    }
-}
-
-impl SettingKey<(u64, u64)> {
-    /// Creates a duration range setting in microseconds, from 1 ms to [`MAX_DURATION_US`].
-    pub const fn range(self, default: (u64, u64)) -> Setting {
-        self.build(Unit::Micros, SettingKind::Range { min: 1_000, max: MAX_DURATION_US, default })
-    }
-}
-
-impl<C: Choice> SettingKey<C> {
-    /// Creates a choice among the declared options.
-    pub const fn choice(self) -> Setting {
-        self.build(Unit::Count, SettingKind::Choice { options: self.options })
-    }
-}
-
-impl SettingKey<&str> {
-    /// Creates a free-text setting.
-    pub const fn free_text(self, max_words: u64, default: &'static str) -> Setting {
-        self.build(Unit::Count, SettingKind::FreeText { max_words, default, is_verbatim: false })
-    }
-
-    /// Creates the setting that holds a coding task's program. Its key must be [`code_setting::KEY`].
-    pub const fn code(self) -> Setting {
-        self.build(Unit::Count, SettingKind::Code)
-    }
-
-    /// Creates a text setting that keeps its case and punctuation, and is empty by default.
-    pub const fn verbatim_text(self, max_words: u64) -> Setting {
-        self.build(Unit::Count, SettingKind::FreeText { max_words, default: "", is_verbatim: true })
-    }
-}
-
 /// The longest timeout or interval that a setting accepts, in microseconds. Ten minutes cover the defaults of the
 /// products that the labs name, such as Kafka's `max.poll.interval.ms` and Hadoop's task timeout.
 pub const MAX_DURATION_US: u64 = 600_000_000;
@@ -265,20 +161,6 @@ impl Display for SettingValue {
 }
 
 impl Setting {
-    /// Replaces the bounds of a number or range setting.
-    pub const fn within(mut self, bounds: RangeInclusive<u64>) -> Self {
-        if let SettingKind::Number { min, max, .. } | SettingKind::Range { min, max, .. } = &mut self.kind {
-            (*min, *max) = (*bounds.start(), *bounds.end());
-        }
-        self
-    }
-
-    /// Caps this setting at the value of `limit`, which must precede it in the schema.
-    pub const fn at_most(mut self, limit: SettingKey<u64>) -> Self {
-        self.limit = Some(limit.key);
-        self
-    }
-
     /// Returns the preset if there is one, or else the kind's default.
     pub fn default_value(&self) -> SettingValue {
         if let Some(preset) = self.preset {
@@ -430,20 +312,6 @@ fn inherit_unit<'a>(low: &'a str, high: &str) -> Cow<'a, str> {
 /// The value that stands for an empty set of disabled rules.
 const NO_RULE: &str = "none";
 
-/// Overrides defaults in `schema` with pairs of a key and a value in run spec syntax.
-///
-/// # Panics
-/// If a key is unknown or a value is invalid.
-pub fn preset(mut schema: Vec<Setting>, preset: &[(&str, &str)]) -> Vec<Setting> {
-    for &(key, value) in preset {
-        let setting = schema.iter_mut().find(|setting| setting.key == key);
-        let setting = setting.unwrap_or_else(|| panic!("there is no setting {key:?} to preset"));
-        let parsed = setting.parse(value).unwrap_or_else(|| panic!("{key} cannot be {value:?}"));
-        setting.preset = Some(parsed);
-    }
-    schema
-}
-
 /// The values of all settings of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Settings(VecMap<&'static str, SettingValue>);
@@ -464,49 +332,61 @@ impl Settings {
         self.0.get(key).copied()
     }
 
-    /// Returns the value of a number setting.
+    /// Returns the value of `setting`, or its default if the variant does not offer it.
     ///
     /// # Panics
-    /// If the schema does not include `setting`.
-    #[inline]
-    pub fn number(&self, setting: SettingKey<u64>) -> u64 {
-        self.number_by_name(setting.key)
+    /// If the schema has a setting of another kind with the same key.
+    #[inline(always)]
+    pub fn read<T: Copy>(&self, setting: impl Into<SettingKey<T>>) -> T {
+        setting.into().read_from(self)
     }
 
-    pub(super) fn number_by_name(&self, key: &str) -> u64 {
+    /// Returns the value of `setting`, or `None` if the variant does not offer it.
+    ///
+    /// # Panics
+    /// See [`Settings::read`].
+    #[inline(always)]
+    pub fn read_offered<T: Copy>(&self, setting: SettingKey<T>) -> Option<T> {
+        self.get(setting.key).is_some().then(|| setting.read_from(self))
+    }
+
+    pub(super) fn number_or(&self, key: &str, default: u64) -> u64 {
         match self.get(key) {
             Some(SettingValue::Number(number)) => number,
-            other => panic!("the schema has no number {key:?}: {other:?}"),
+            Some(other) => wrong_kind(key, other),
+            None => default,
         }
     }
 
-    /// Returns the value of a number setting, or `None` if the schema does not include it.
-    #[inline]
-    pub fn optional_number(&self, setting: SettingKey<u64>) -> Option<u64> {
-        if let SettingValue::Number(number) = self.get(setting.key)? { Some(number) } else { None }
-    }
-
-    /// Returns the half-open bounds of a range setting.
-    ///
-    /// # Panics
-    /// If the schema does not include `setting`.
-    #[inline]
-    pub fn range(&self, setting: SettingKey<(u64, u64)>) -> (u64, u64) {
-        self.range_by_name(setting.key)
-    }
-
-    fn range_by_name(&self, key: &str) -> (u64, u64) {
+    fn range_or(&self, key: &str, default: (u64, u64)) -> (u64, u64) {
         match self.get(key) {
             Some(SettingValue::Range(low, high)) => (low, high),
-            other => panic!("the schema has no range {key:?}: {other:?}"),
+            Some(other) => wrong_kind(key, other),
+            None => default,
         }
+    }
+
+    fn text_or(&self, key: &str, default: &'static str) -> &'static str {
+        match self.get(key) {
+            Some(SettingValue::FreeText(text) | SettingValue::Code(text)) => text,
+            Some(other) => wrong_kind(key, other),
+            None => default,
+        }
+    }
+
+    /// Returns the position in `options` of the value of `key`, or `None` if there is no such setting. Use
+    /// [`crate::choice_setting`] to call it.
+    ///
+    /// # Panics
+    /// If the value is not one of `options`.
+    pub fn option_index(&self, key: &str, options: &[(&str, LocalizedText)]) -> Option<usize> {
+        let value = self.get(key)?;
+        let SettingValue::Choice(_, id) = value else { wrong_kind(key, value) };
+        Some(options.iter().position(|option| option.0 == id).unwrap_or_else(|| wrong_kind(key, value)))
     }
 
     /// Creates a workload in which each client starts within `start_us` and issues `count` commands, waiting
     /// `think_us` between them.
-    ///
-    /// # Panics
-    /// If the schema does not include `think_us`.
     #[inline]
     pub fn workload<P: Protocol>(
         &self,
@@ -515,7 +395,7 @@ impl Settings {
         count: u64,
         make: impl Fn(&P::Params, NodeId, u64, &mut dyn Environment) -> P::Command + Send + Sync + 'static,
     ) -> ClientWorkload<P> {
-        let (low_us, high_us) = self.range(think_us);
+        let (low_us, high_us) = self.read(think_us);
         ClientWorkload { start_us, think_us: low_us..high_us, count, make: Box::new(make) }
     }
 
@@ -533,7 +413,7 @@ impl Settings {
     /// Returns the time to allow for a request and its response, each preceded by a forced write, in
     /// microseconds.
     pub fn round_trip_us(&self) -> u64 {
-        self.range(engine::LATENCY_US).1.saturating_add(self.range(engine::DISK_US).1).saturating_mul(2)
+        self.read(engine::LATENCY_US).1.saturating_add(self.read(engine::DISK_US).1).saturating_mul(2)
     }
 
     /// Returns the ids of the disabled rules.
@@ -549,44 +429,10 @@ impl Settings {
             DisabledRules(0)
         }
     }
+}
 
-    /// Returns the chosen option, or `None` if the schema does not include `setting`.
-    #[inline]
-    pub fn optional_choice<C: Choice>(&self, setting: SettingKey<C>) -> Option<C> {
-        if let SettingValue::Choice(_, id) = self.get(setting.key)? { C::from_id(id) } else { None }
-    }
-
-    /// Returns the chosen option.
-    ///
-    /// # Panics
-    /// If the schema does not include `setting`.
-    #[inline]
-    pub fn choice<C: Choice>(&self, setting: SettingKey<C>) -> C {
-        C::from_id(self.choice_by_name(setting.key)).expect("the value should be an option of the setting")
-    }
-
-    fn choice_by_name(&self, key: &str) -> &'static str {
-        match self.get(key) {
-            Some(SettingValue::Choice(_, word)) => word,
-            other => panic!("the schema has no choice {key:?}: {other:?}"),
-        }
-    }
-
-    /// Returns the normalised value of a text setting.
-    ///
-    /// # Panics
-    /// If the schema does not include `setting`.
-    #[inline]
-    pub fn free_text(&self, setting: SettingKey<&'static str>) -> &'static str {
-        self.free_text_by_name(setting.key)
-    }
-
-    fn free_text_by_name(&self, key: &str) -> &'static str {
-        match self.get(key) {
-            Some(SettingValue::FreeText(text)) => text,
-            other => panic!("the schema has no text {key:?}: {other:?}"),
-        }
-    }
+fn wrong_kind(key: &str, value: SettingValue) -> ! {
+    panic!("{key}={value} belongs to another setting with the same key")
 }
 
 /// The maximum number of zones (racks or sites).
@@ -595,14 +441,14 @@ pub const MAX_ZONES: u64 = 9;
 /// Returns the network and disk settings common to all variants, with the given defaults.
 pub fn engine_settings(latency_us: (u64, u64), disk_us: (u64, u64)) -> [Setting; 8] {
     [
-        engine::LATENCY_US.range(latency_us).within(0..=10_000_000),
-        engine::LATENCY_SHAPE.choice(),
-        engine::LOSS_PPM.ppm(0..=1_000_000, 0),
-        engine::DUPLICATE_PPM.ppm(0..=1_000_000, 0),
-        engine::REORDER_PPM.ppm(0..=1_000_000, 0),
-        engine::DISK_US.range(disk_us).within(0..=10_000_000),
-        engine::FIFO.choice(),
-        engine::ZONES.number(1..=MAX_ZONES, 1),
+        engine::LATENCY_US.with_default(latency_us).schema(),
+        engine::LATENCY_SHAPE.schema(),
+        engine::LOSS_PPM.schema(),
+        engine::DUPLICATE_PPM.schema(),
+        engine::REORDER_PPM.schema(),
+        engine::DISK_US.with_default(disk_us).schema(),
+        engine::FIFO.schema(),
+        engine::ZONES.schema(),
     ]
 }
 
@@ -802,25 +648,39 @@ mod tests {
     use super::*;
 
     const NAME: LocalizedText = LocalizedText::new("Name", "名称");
+    const STRINGS: SettingStrings = SettingStrings { key: "timeout_us", title: NAME, help: NAME };
+    const TIMEOUT_US: SettingKey<(u64, u64)> =
+        SettingKey::range(STRINGS, 1_000..=MAX_DURATION_US, (150_000, 300_000));
+
+    #[test]
+    fn setting_that_is_not_offered_reads_as_its_default() {
+        let settings =
+            Settings::defaults(&with_presets(vec![engine::ZONES.schema()], &[engine::ZONES.preset(3)]));
+        assert_eq!((settings.read(engine::ZONES), settings.read_offered(engine::ZONES)), (3, Some(3)));
+        assert_eq!(
+            (settings.read(TIMEOUT_US), settings.read_offered(TIMEOUT_US)),
+            ((150_000, 300_000), None)
+        );
+    }
 
     #[test]
     fn durations_accept_units_and_default_to_microseconds() {
-        let timeout = SettingKey::new("timeout_us", NAME, NAME, &[]).range((150_000, 300_000));
+        let timeout = TIMEOUT_US.schema();
         for text in ["150000-300000", "150ms-300ms", "150-300ms", "150000us-300ms"] {
             assert_eq!(timeout.parse(text), Some(SettingValue::Range(150_000, 300_000)), "{text}");
         }
         for text in ["150-300", "300ms-150ms", "150ms", "150ms-", "-300ms", "150ms-300", "a-b", ""] {
             assert_eq!(timeout.parse(text), None, "{text}");
         }
-        let wait = SettingKey::new("wait_us", NAME, NAME, &[]).micros(50_000);
+        let wait = SettingKey::<u64>::number(STRINGS, Unit::Micros, 1_000..=MAX_DURATION_US, 50_000).schema();
         assert_eq!((wait.parse("50ms"), wait.parse("50000")), (wait.parse("50000us"), wait.parse("50ms")));
-        let loss = engine::LOSS_PPM.ppm(0..=1_000_000, 0);
+        let loss = engine::LOSS_PPM.schema();
         assert_eq!((loss.parse("5%"), loss.parse("101%")), (Some(SettingValue::Number(50_000)), None));
     }
 
     #[test]
     fn suggests_missing_unit() {
-        let timeout = SettingKey::new("timeout_us", NAME, NAME, &[]).range((150_000, 300_000));
+        let timeout = TIMEOUT_US.schema();
         assert_eq!(timeout.suggestion("150-300").as_deref(), Some("150ms-300ms"));
         assert_eq!(timeout.suggestion("200").as_deref(), Some("200ms-200ms"));
         assert_eq!(timeout.suggestion("200ms").as_deref(), Some("200ms-200ms"));
@@ -844,7 +704,7 @@ mod tests {
 
     #[test]
     fn text_error_names_the_exceeded_limit() {
-        let text = SettingKey::new("text", NAME, NAME, &[]).free_text(2, "");
+        let text = SettingKey::text(STRINGS, 2, false, "").schema();
         let long = "a".repeat(text_setting::MAX_WORD_LEN + 1);
         assert!(text.parse(&long[1..]).is_some());
         for (invalid, expected) in

@@ -1,12 +1,15 @@
-//! Generates the typed key of a setting.
+//! Generates the typed declaration of a setting.
 
 use super::error::CodegenError;
-use super::text::{child, heading, text_expr, text_exprs};
+use super::text::{child, heading, required_child, text_expr, text_exprs};
 use crate::Entry;
 
 const SCHEMA: &str = "faultscope_framework::lab::schema";
+const INTEGER_TYPES: &[&str] = &["u8", "u16", "u32", "u64", "i32"];
+const EXPECTED_TYPE: &str = "expected type INTEGER-TYPE MIN..=MAX, ppm INTEGER-TYPE MIN..=MAX, duration, \
+                             duration-range, text MAX-WORDS, verbatim-text MAX-WORDS or code";
 
-/// Generates the constant `name` for a `setting` block and, for a choice, the enum of its options.
+/// Generates the constant `name` for a `setting` block, and the types that a choice needs.
 pub(super) fn items(
     entry: &Entry<'_>,
     key: &str,
@@ -14,50 +17,136 @@ pub(super) fn items(
     location: &str,
 ) -> Result<String, CodegenError> {
     let (title, [help]) = (text_expr(entry)?, text_exprs(entry, ["help"])?);
-    let (mut ids, mut options) = (Vec::new(), String::new());
-    for option in entry.children.iter().filter(|child| child.keyword == "option") {
-        options += &format!("({:?}, {}),", heading(option), text_expr(option)?);
-        ids.push(heading(option));
+    let strings = format!("{SCHEMA}::SettingStrings {{ key: {key:?}, title: {title}, help: {help} }}");
+    if child(entry, "option").is_some() {
+        return choice(entry, name, &strings, location);
     }
-    let value_type = match (child(entry, "kind").map(|kind| kind.rest), ids.is_empty()) {
-        (None, false) => camel_case(name),
-        (None, true) => "u64".to_owned(),
-        (Some("range"), true) => "(u64, u64)".to_owned(),
-        (Some("text"), true) => "&str".to_owned(),
-        (Some(_), _) => {
-            return Err(CodegenError::new(entry.line, "expected `kind range`, `kind text` or options"));
+    let declared = required_child(entry, "type")?;
+    let default = || required_child(entry, "default").map(Entry::text);
+    let number = |integer: &str, unit: &str, bounds: &str| {
+        if !INTEGER_TYPES.contains(&integer) || !bounds.contains("..=") {
+            return Err(CodegenError::new(declared.line, EXPECTED_TYPE));
         }
+        Ok((integer.to_owned(), "number", format!("{SCHEMA}::Unit::{unit}, {bounds}, {}", default()?)))
     };
-    let choice = if ids.is_empty() { String::new() } else { choice_enum(&value_type, &ids) };
+    let (value_type, constructor, arguments) = match split_word(declared.rest) {
+        ("duration", bounds) => number("u64", "Micros", &duration_bounds(bounds))?,
+        ("duration-range", bounds) => {
+            ("(u64, u64)".to_owned(), "range", format!("{}, {}", duration_bounds(bounds), default()?))
+        }
+        ("ppm", rest) => {
+            let (integer, bounds) = split_word(rest);
+            number(integer, "Ppm", bounds)?
+        }
+        (kind @ ("text" | "verbatim-text"), max_words) if !max_words.is_empty() => {
+            ("&str".to_owned(), "text", format!("{max_words}, {}, {}", kind != "text", default()?))
+        }
+        ("code", "") => ("&str".to_owned(), "code", String::new()),
+        (integer, bounds) => number(integer, "Count", bounds)?,
+    };
+    let limit = child(entry, "at-most").map(|limit| format!(".at_most({})", limit.rest.to_uppercase()));
     Ok(format!(
-        "{choice}{location}pub(crate) const {name}: {SCHEMA}::SettingKey<{value_type}> =\n\
-         {SCHEMA}::SettingKey::new({key:?}, {title}, {help}, &[{options}]);\n"
+        "{location}pub(crate) const {name}: {SCHEMA}::SettingKey<{value_type}> = \
+         {SCHEMA}::SettingKey::<{value_type}>::{constructor}({strings}, {arguments}){};\n",
+        limit.unwrap_or_default()
     ))
 }
 
-fn choice_enum(name: &str, ids: &[String]) -> String {
-    let (mut variants, mut arms, mut all) = (String::new(), String::new(), String::new());
-    for id in ids {
-        let variant = camel_case(id);
-        variants += &format!("{variant},");
-        arms += &format!("Self::{variant} => {id:?},");
-        all += &format!("Self::{variant},");
-    }
-    format!(
-        "#[derive(Clone, Copy, Debug, PartialEq, Eq)]\npub(crate) enum {name} {{ {variants} }}\n\
-         impl {name} {{ pub(crate) const fn id(self) -> &'static str {{ match self {{ {arms} }} }} }}\n\
-         impl {SCHEMA}::Choice for {name} {{\n\
-         fn from_id(id: &str) -> Option<Self> {{ [{all}].into_iter().find(|option| option.id() == id) }}\n}}\n"
-    )
+fn split_word(text: &str) -> (&str, &str) {
+    text.split_once(' ').map_or((text, ""), |(word, rest)| (word, rest.trim()))
 }
 
-/// Converts an id to a type or variant name: `two-phase` to `TwoPhase`, and `1` to `Value1`.
+/// Completes the bounds of a duration, which may omit the maximum or both ends.
+fn duration_bounds(bounds: &str) -> String {
+    match bounds {
+        "" => format!("1_000..={SCHEMA}::MAX_DURATION_US"),
+        _ if bounds.ends_with("..") => format!("{bounds}={SCHEMA}::MAX_DURATION_US"),
+        _ => bounds.to_owned(),
+    }
+}
+
+/// Generates a choice. Without a `type`, it also generates the enum of the options.
+fn choice(entry: &Entry<'_>, name: &str, strings: &str, location: &str) -> Result<String, CodegenError> {
+    if let Some(limit) = child(entry, "at-most") {
+        return Err(CodegenError::new(limit.line, "only a number can have “at-most”"));
+    }
+    let type_name = camel_case(&name.to_lowercase());
+    let declared = child(entry, "type").map(|declared| declared.rest);
+    let value_type = declared.unwrap_or(&type_name);
+    let mut default = child(entry, "default").map(Entry::text);
+    let (mut variants, mut options) = (String::new(), String::new());
+    for option in entry.children.iter().filter(|child| child.keyword == "option") {
+        let heading = heading(option);
+        let (id, value) = match split_word(&heading) {
+            (id, "") => (id, format!("{value_type}::{}", camel_case(id))),
+            (id, value) => (id, value.to_owned()),
+        };
+        variants += &format!("{},", camel_case(id));
+        options += &format!("option {id:?}, {} => ({value}); ", text_expr(option)?);
+        default.get_or_insert(value);
+    }
+    let own_enum = match declared {
+        Some(_) => String::new(),
+        None => {
+            format!(
+                "#[derive(Clone, Copy, Debug, PartialEq, Eq)]\npub(crate) enum {type_name} {{ {variants} }}\n"
+            )
+        }
+    };
+    Ok(format!(
+        "{own_enum}{location}faultscope_framework::choice_setting! {{ \
+         pub(crate) const {name}: {type_name}Setting for {value_type} = {strings}; default {}; {options}}}\n",
+        default.unwrap_or_default()
+    ))
+}
+
+/// Converts an id to a type or variant name: `two-phase` to `TwoPhase`.
 fn camel_case(id: &str) -> String {
-    let mut name = String::from(if id.starts_with(|ch: char| ch.is_ascii_digit()) { "Value" } else { "" });
+    let mut name = String::new();
     for word in id.split(['-', '_']) {
         let mut chars = word.chars();
         name.extend(chars.next().map(|ch| ch.to_ascii_uppercase()));
-        name += &chars.as_str().to_ascii_lowercase();
+        name.extend(chars);
     }
     name
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn generate(children: &str) -> Result<String, CodegenError> {
+        let text = format!("setting size  en: Size  zh: 大小\n  help  en: How big.  zh: 多大。\n{children}");
+        items(&crate::parse(&text)?[0], "size", "SIZE", "")
+    }
+
+    #[test]
+    fn declaration_gives_type_bounds_and_default() {
+        for (children, part) in [
+            ("  type u16 1..=9\n  default 3\n  at-most nodes", "Count, 1..=9, 3).at_most(NODES);"),
+            (
+                "  type duration 0..\n  default 5",
+                "Micros, 0..=faultscope_framework::lab::schema::MAX_DURATION_US, 5)",
+            ),
+            ("  type bool\n  option big true  en: big  zh: 大", "for bool"),
+            ("  option very-big  en: big  zh: 大", "default Size::VeryBig;"),
+        ] {
+            let generated = generate(children).expect(children);
+            assert!(generated.contains(part), "{generated}");
+        }
+    }
+
+    #[test]
+    fn incomplete_declaration_is_an_error() {
+        for (children, line, part) in [
+            ("  default 3", 1, "“type” is missing"),
+            ("  type u16 1..=9", 1, "“default” is missing"),
+            ("  type u16\n  default 3", 3, "expected type"),
+            ("  type f64 1..=9\n  default 3", 3, "expected type"),
+            ("  at-most nodes\n  option big  en: big  zh: 大", 3, "only a number"),
+        ] {
+            let error = generate(children).expect_err(children);
+            assert!(error.line == line && error.message.contains(part), "{children}: {error}");
+        }
+    }
 }

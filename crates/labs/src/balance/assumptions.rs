@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, LabFault, SettingConstraint};
-use faultscope_protocol::balance::Balance;
+use faultscope_protocol::balance::{Balance, HealthChecking};
 use faultscope_sim::FaultKind;
 
 use super::model::{BalanceModel, MAX_LOAD};
@@ -24,46 +24,46 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_CLIENT_TIMEOUT,
         holds: |settings| {
-            settings.number(setting::CLIENT_TIMEOUT_US)
-                > (settings.number(setting::RETRIES) + 1) * settings.number(setting::SERVER_TIMEOUT_US)
+            settings.read(setting::CLIENT_TIMEOUT_US)
+                > (u64::from(settings.read(setting::RETRIES)) + 1) * settings.read(setting::SERVER_TIMEOUT_US)
         },
     },
     SettingConstraint {
         description: strings::LONG_SERVER_TIMEOUT,
         holds: |settings| {
-            settings.number(setting::SERVER_TIMEOUT_US)
-                > response_time_us(settings, settings.number(setting::CLIENTS))
+            settings.read(setting::SERVER_TIMEOUT_US)
+                > response_time_us(settings, u64::from(settings.read(setting::CLIENTS)))
         },
     },
     SettingConstraint {
         description: strings::LONG_CONNECT_TIMEOUT,
         holds: |settings| {
-            settings.number(setting::CONNECT_TIMEOUT_US) == 0
-                || settings.number(setting::CONNECT_TIMEOUT_US) > settings.round_trip_us()
+            settings.read(setting::CONNECT_TIMEOUT_US) == 0
+                || settings.read(setting::CONNECT_TIMEOUT_US) > settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::LONG_CHECK_TIMEOUT,
-        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+        holds: |settings| settings.read(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_LEASE,
         holds: |settings| {
-            settings.choice(setting::CHECKS) != setting::Checks::Registry
-                || settings.number(setting::LEASE_US) > 3 * settings.round_trip_us()
+            settings.read(setting::CHECKS) != HealthChecking::Registry
+                || settings.read(setting::LEASE_US) > 3 * settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::CHECKED,
         holds: |settings| {
-            !matches!(settings.choice(setting::CHECKS), setting::Checks::None | setting::Checks::Passive)
+            !matches!(settings.read(setting::CHECKS), HealthChecking::None | HealthChecking::Passive)
         },
     },
     SettingConstraint {
         description: strings::ROOM_FOR_CLIENTS,
         holds: |settings| {
-            settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
-                >= settings.number(setting::CLIENTS) * max_copies(settings)
+            u64::from(settings.read(setting::WORKERS) + settings.read(setting::QUEUE))
+                >= u64::from(settings.read(setting::CLIENTS)) * max_copies(settings)
         },
     },
 ];
@@ -82,11 +82,11 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         command: command_name::USERS,
         description: strings::FEW_USERS,
         holds: |settings, uses| {
-            let requests = total(uses).saturating_add(settings.number(setting::CLIENTS));
+            let requests = total(uses).saturating_add(u64::from(settings.read(setting::CLIENTS)));
             // Open-loop load (`rate`) may use half of a server's capacity, which doubles these requests' queue.
             let requests = requests.max(first_server_share(settings, requests.saturating_mul(2)));
-            requests <= settings.number(setting::WORKERS) + settings.number(setting::QUEUE)
-                && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+            requests <= u64::from(settings.read(setting::WORKERS) + settings.read(setting::QUEUE))
+                && response_time_us(settings, requests) < settings.read(setting::SERVER_TIMEOUT_US)
         },
     },
     CommandConstraint {
@@ -94,19 +94,17 @@ const COMMAND_CONSTRAINTS: &[CommandConstraint] = &[
         description: strings::FEW_SLOW_REQUESTS,
         holds: |settings, uses| {
             // Retries return to a server once all have been tried.
-            let attempts =
-                (settings.number(setting::RETRIES) + 1).div_ceil(settings.number(setting::SERVERS));
+            let attempts = (u64::from(settings.read(setting::RETRIES)) + 1)
+                .div_ceil(u64::from(settings.read(setting::SERVERS)));
             let slow = uses.iter().filter(|kind| **kind == "slow").count() as u64;
             // Open-loop load (`rate`) may occupy the other half of the workers.
-            2 * slow * attempts * max_copies(settings) < settings.number(setting::WORKERS)
+            2 * slow * attempts * max_copies(settings) < u64::from(settings.read(setting::WORKERS))
         },
     },
     CommandConstraint {
         command: command_name::GET,
         description: strings::NO_SLOW_REQUEST_WITH_BREAKER,
-        holds: |settings, uses| {
-            settings.choice(setting::BREAKER) == setting::Breaker::None || !uses.contains(&"slow")
-        },
+        holds: |settings, uses| settings.read(setting::BREAKER).is_none() || !uses.contains(&"slow"),
     },
 ];
 
@@ -146,36 +144,35 @@ impl LabAssumptions for BalanceModel {
 
 /// Returns the time in which one server answers `requests` simultaneous requests, including a round trip.
 fn response_time_us(settings: &Settings, requests: u64) -> u64 {
-    let tail =
-        if settings.choice(setting::TIMES) == setting::Times::Exponential { EXPONENTIAL_TAIL - 1 } else { 0 };
-    let rounds = requests.div_ceil(settings.number(setting::WORKERS)).max(1).saturating_add(tail);
-    rounds.saturating_mul(settings.number(setting::SERVICE_US)).saturating_add(settings.round_trip_us())
+    let tail = if settings.read(setting::IS_EXPONENTIAL) { EXPONENTIAL_TAIL - 1 } else { 0 };
+    let rounds = requests.div_ceil(u64::from(settings.read(setting::WORKERS))).max(1).saturating_add(tail);
+    rounds.saturating_mul(settings.read(setting::SERVICE_US)).saturating_add(settings.round_trip_us())
 }
 
 /// Returns the part of `load` that goes to the first server, which has the highest weight.
 fn first_server_share(settings: &Settings, load: u64) -> u64 {
-    let weight = settings.number(setting::FIRST_WEIGHT);
-    load.saturating_mul(weight) / (weight + settings.number(setting::SERVERS) - 1)
+    let weight = u64::from(settings.read(setting::FIRST_WEIGHT));
+    load.saturating_mul(weight) / (weight + u64::from(settings.read(setting::SERVERS)) - 1)
 }
 
 /// Returns whether `rate` requests per second leave room for the clients' own requests.
 fn is_moderate_rate(settings: &Settings, rate: u64) -> bool {
-    let workers = settings.number(setting::WORKERS);
+    let workers = u64::from(settings.read(setting::WORKERS));
     // The number of workers that the rate keeps busy, in millionths (Little's law).
-    let busy_ppm = rate.saturating_mul(settings.number(setting::SERVICE_US));
-    let requests = busy_ppm.div_ceil(1_000_000) + settings.number(setting::CLIENTS);
-    let is_exponential = settings.choice(setting::TIMES) == setting::Times::Exponential;
+    let busy_ppm = rate.saturating_mul(settings.read(setting::SERVICE_US));
+    let requests = busy_ppm.div_ceil(1_000_000) + u64::from(settings.read(setting::CLIENTS));
+    let is_exponential = settings.read(setting::IS_EXPONENTIAL);
     let burst = if is_exponential { EXPONENTIAL_TAIL } else { 0 };
     rate == 0
         || busy_ppm <= workers * 1_000_000
             && first_server_share(settings, busy_ppm) <= workers * 500_000
-            && requests + burst <= workers + settings.number(setting::QUEUE)
-            && response_time_us(settings, requests) < settings.number(setting::SERVER_TIMEOUT_US)
+            && requests + burst <= workers + u64::from(settings.read(setting::QUEUE))
+            && response_time_us(settings, requests) < settings.read(setting::SERVER_TIMEOUT_US)
 }
 
 /// Returns the most copies of one attempt that can reach a server. The network may duplicate it on both hops.
 fn max_copies(settings: &Settings) -> u64 {
-    if settings.number(engine::DUPLICATE_PPM) > 0 { 4 } else { 1 }
+    if settings.read(engine::DUPLICATE_PPM) > 0 { 4 } else { 1 }
 }
 
 /// Adds up numeric command arguments.

@@ -15,9 +15,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::balance::Balance;
+use faultscope_framework::without;
+use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -61,61 +61,48 @@ const RETRY_STORM_RUN: &str = "balance:retry-storm;r1;s1;requests=0;@100000do.c1
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &ROUND_ROBIN,
-    &VariantRow {
-        info: &variant::RANDOM.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::ALGORITHM.key, setting::Algorithm::Random.id())],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::WEIGHTED.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::FIRST_WEIGHT.key, "5")],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::LEAST_CONNECTIONS.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::ALGORITHM.key, setting::Algorithm::LeastConnections.id())],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::TWO_CHOICES.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::ALGORITHM.key, setting::Algorithm::TwoChoices.id())],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::REGISTRY.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::CHECKS.key, setting::Checks::Registry.id())],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::NO_CHECKS.naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"]),
-        preset: &[(setting::CHECKS.key, setting::Checks::None.id())],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::PASSIVE_CHECKS_ALONE.naive(
-            SLOW_REQUEST_RUN,
-            ASSUMPTIONS,
-            &["healthy-answers", "dead-left-out"],
-        ),
-        preset: &[
-            (setting::CHECKS.key, setting::Checks::Passive.id()),
-            (setting::MAX_FAILS.key, "1"),
-            (setting::RETRIES.key, "2"),
-            (DISABLED_RULES_KEY, "ejection-limit"),
+    &variant::RANDOM
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(BalanceModel)
+        .preset(&[setting::ALGORITHM.preset(Algorithm::Random)]),
+    &variant::WEIGHTED
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(BalanceModel)
+        .preset(&[setting::FIRST_WEIGHT.preset(5)]),
+    &variant::LEAST_CONNECTIONS
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(BalanceModel)
+        .preset(&[setting::ALGORITHM.preset(Algorithm::LeastConnections)]),
+    &variant::TWO_CHOICES
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(BalanceModel)
+        .preset(&[setting::ALGORITHM.preset(Algorithm::TwoChoices)]),
+    &variant::REGISTRY
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(BalanceModel)
+        .preset(&[setting::CHECKS.preset(HealthChecking::Registry)]),
+    &variant::NO_CHECKS
+        .naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"])
+        .row(BalanceModel)
+        .preset(&[setting::CHECKS.preset(HealthChecking::None)]),
+    &variant::PASSIVE_CHECKS_ALONE
+        .naive(SLOW_REQUEST_RUN, ASSUMPTIONS, &["healthy-answers", "dead-left-out"])
+        .row(BalanceModel)
+        .preset(&[
+            setting::CHECKS.preset(HealthChecking::Passive),
+            setting::MAX_FAILS.preset(1),
+            setting::RETRIES.preset(2),
+            without![Rule::EjectionLimit],
+        ]),
+    &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]).row(BalanceModel).preset(
+        &[
+            setting::WORKERS.preset(1),
+            setting::SERVICE_US.preset(50_000),
+            setting::RETRIES.preset(2),
+            without![Rule::RetryBudget],
         ],
-        model: BalanceModel,
-    },
-    &VariantRow {
-        info: &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]),
-        preset: &[
-            (setting::WORKERS.key, "1"),
-            (setting::SERVICE_US.key, "50000"),
-            (setting::RETRIES.key, "2"),
-            (DISABLED_RULES_KEY, "retry-budget"),
-        ],
-        model: BalanceModel,
-    },
+    ),
 ];
 
 static ROUND_ROBIN: VariantRow<BalanceModel> =
-    VariantRow { info: &variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: BalanceModel };
+    variant::ROUND_ROBIN.correct(ASSUMPTIONS, CLAIMS).row(BalanceModel);

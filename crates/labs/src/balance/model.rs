@@ -8,12 +8,11 @@ use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::balance::{
-    self, Algorithm, BALANCER, Balance, BreakerPosition, Command, HealthChecking, Note, Params, REGISTRY,
-    Rule, SERVER,
+    self, BALANCER, Balance, Command, HealthChecking, Note, Params, REGISTRY, Rule, SERVER,
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
@@ -65,38 +64,37 @@ impl LabModel for BalanceModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::ALGORITHM.choice(),
-            setting::CHECKS.choice(),
-            setting::SERVERS.number(1..=100, u64::from(defaults.servers)),
-            setting::BALANCERS.number(1..=2, u64::from(defaults.balancers)),
-            setting::CLIENTS.number(0..=4, 2),
-            setting::REQUESTS.number(0..=1_000_000, 1_000_000),
-            setting::THINK_US.range((10_000, 40_000)),
-            setting::FIRST_WEIGHT.number(1..=100, u64::from(defaults.first_weight)),
-            setting::CHECK_US.micros(defaults.check_us),
-            setting::CHECK_TIMEOUT_US.micros(defaults.check_timeout_us),
-            setting::CHECK_FOR.choice(),
-            setting::FALL.number(1..=20, u64::from(defaults.fall)),
-            setting::RISE.number(1..=20, u64::from(defaults.rise)),
-            setting::MAX_FAILS.number(1..=100, u64::from(defaults.max_fails)),
-            setting::EJECT_US.micros(defaults.eject_us),
-            setting::EJECT_ON.choice(),
-            setting::SLOW_START_US.micros(defaults.slow_start_us).within(0..=MAX_DURATION_US),
-            setting::RETRIES.number(0..=5, u64::from(defaults.retries)),
-            setting::RETRY_ON.choice(),
-            setting::BREAKER.choice(),
-            setting::BREAKER_OPEN_US.micros(defaults.breaker_open_us),
-            setting::SERVER_TIMEOUT_US.micros(defaults.server_timeout_us),
-            setting::CONNECT_TIMEOUT_US.micros(defaults.connect_us).within(0..=MAX_DURATION_US),
-            setting::CLIENT_TIMEOUT_US.micros(defaults.client_timeout_us),
-            setting::WORKERS.number(1..=1_000, u64::from(defaults.workers)),
-            setting::QUEUE.number(0..=10_000, u64::from(defaults.queue)),
-            setting::SERVICE_US.micros(defaults.service_us),
-            setting::TIMES.choice(),
-            setting::LEASE_US.micros(defaults.lease_us),
-            setting::FETCH_US.micros(defaults.fetch_us),
+            setting::ALGORITHM.schema(),
+            setting::CHECKS.schema(),
+            setting::SERVERS.schema(),
+            setting::BALANCERS.schema(),
+            setting::CLIENTS.schema(),
+            setting::REQUESTS.schema(),
+            setting::THINK_US.schema(),
+            setting::FIRST_WEIGHT.schema(),
+            setting::CHECK_US.schema(),
+            setting::CHECK_TIMEOUT_US.schema(),
+            setting::CONNECT_ONLY_CHECKS.schema(),
+            setting::FALL.schema(),
+            setting::RISE.schema(),
+            setting::MAX_FAILS.schema(),
+            setting::EJECT_US.schema(),
+            setting::EJECTS_FOR_ERRORS.schema(),
+            setting::SLOW_START_US.schema(),
+            setting::RETRIES.schema(),
+            setting::RETRIES_ACCEPTED.schema(),
+            setting::BREAKER.schema(),
+            setting::BREAKER_OPEN_US.schema(),
+            setting::SERVER_TIMEOUT_US.schema(),
+            setting::CONNECT_TIMEOUT_US.schema(),
+            setting::CLIENT_TIMEOUT_US.schema(),
+            setting::WORKERS.schema(),
+            setting::QUEUE.schema(),
+            setting::SERVICE_US.schema(),
+            setting::IS_EXPONENTIAL.schema(),
+            setting::LEASE_US.schema(),
+            setting::FETCH_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
@@ -112,12 +110,12 @@ impl LabModel for BalanceModel {
             workload: Some(settings.workload(
                 5_000..25_000,
                 setting::THINK_US,
-                settings.number(setting::REQUESTS),
+                settings.read(setting::REQUESTS),
                 next_command,
             )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, machine)
+        ClusterSpec::new(&roles, settings.read(setting::CLIENTS), machine)
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
@@ -132,12 +130,11 @@ impl LabModel for BalanceModel {
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
-        if key == setting::BREAKER_OPEN_US.key && settings.choice(setting::BREAKER) == setting::Breaker::None
-        {
+        if key == setting::BREAKER_OPEN_US.key && settings.read(setting::BREAKER).is_none() {
             return Some(setting::BREAKER.key);
         }
         let needs_registry = key == setting::LEASE_US.key || key == setting::FETCH_US.key;
-        (needs_registry && settings.choice(setting::CHECKS) != setting::Checks::Registry)
+        (needs_registry && settings.read(setting::CHECKS) != HealthChecking::Registry)
             .then_some(setting::CHECKS.key)
     }
 
@@ -148,49 +145,34 @@ impl LabModel for BalanceModel {
 
 fn params(settings: &Settings) -> Params {
     Params {
-        algorithm: match settings.choice(setting::ALGORITHM) {
-            setting::Algorithm::Random => Algorithm::Random,
-            setting::Algorithm::LeastConnections => Algorithm::LeastConnections,
-            setting::Algorithm::TwoChoices => Algorithm::TwoChoices,
-            _ => Algorithm::RoundRobin,
-        },
-        checks: match settings.choice(setting::CHECKS) {
-            setting::Checks::Passive => HealthChecking::Passive,
-            setting::Checks::Both => HealthChecking::Both,
-            setting::Checks::Registry => HealthChecking::Registry,
-            setting::Checks::None => HealthChecking::None,
-            _ => HealthChecking::Active,
-        },
+        algorithm: settings.read(setting::ALGORITHM),
+        checks: settings.read(setting::CHECKS),
         without: settings.disabled_rule_mask(),
-        balancers: settings.number(setting::BALANCERS) as u16,
-        servers: settings.number(setting::SERVERS) as u16,
-        first_weight: settings.number(setting::FIRST_WEIGHT) as u32,
-        check_us: settings.number(setting::CHECK_US),
-        check_timeout_us: settings.number(setting::CHECK_TIMEOUT_US),
-        connect_only_checks: settings.choice(setting::CHECK_FOR) == setting::CheckFor::Connection,
-        fall: settings.number(setting::FALL) as u32,
-        rise: settings.number(setting::RISE) as u32,
-        max_fails: settings.number(setting::MAX_FAILS) as u32,
-        eject_us: settings.number(setting::EJECT_US),
-        ejects_for_errors: settings.choice(setting::EJECT_ON) != setting::EjectOn::NoAnswer,
-        slow_start_us: settings.number(setting::SLOW_START_US),
-        server_timeout_us: settings.number(setting::SERVER_TIMEOUT_US),
-        connect_us: settings.number(setting::CONNECT_TIMEOUT_US),
-        retries: settings.number(setting::RETRIES) as u32,
-        retries_accepted: settings.choice(setting::RETRY_ON) != setting::RetryOn::ConnFailure,
-        breaker: match settings.choice(setting::BREAKER) {
-            setting::Breaker::None => None,
-            setting::Breaker::OutsideRetries => Some(BreakerPosition::OutsideRetries),
-            setting::Breaker::InsideRetries => Some(BreakerPosition::InsideRetries),
-        },
-        breaker_open_us: settings.number(setting::BREAKER_OPEN_US),
-        client_timeout_us: settings.number(setting::CLIENT_TIMEOUT_US),
-        workers: settings.number(setting::WORKERS) as u32,
-        queue: settings.number(setting::QUEUE) as u32,
-        service_us: settings.number(setting::SERVICE_US),
-        is_exponential: settings.choice(setting::TIMES) == setting::Times::Exponential,
-        lease_us: settings.number(setting::LEASE_US),
-        fetch_us: settings.number(setting::FETCH_US),
+        balancers: settings.read(setting::BALANCERS),
+        servers: settings.read(setting::SERVERS),
+        first_weight: settings.read(setting::FIRST_WEIGHT),
+        check_us: settings.read(setting::CHECK_US),
+        check_timeout_us: settings.read(setting::CHECK_TIMEOUT_US),
+        connect_only_checks: settings.read(setting::CONNECT_ONLY_CHECKS),
+        fall: settings.read(setting::FALL),
+        rise: settings.read(setting::RISE),
+        max_fails: settings.read(setting::MAX_FAILS),
+        eject_us: settings.read(setting::EJECT_US),
+        ejects_for_errors: settings.read(setting::EJECTS_FOR_ERRORS),
+        slow_start_us: settings.read(setting::SLOW_START_US),
+        server_timeout_us: settings.read(setting::SERVER_TIMEOUT_US),
+        connect_us: settings.read(setting::CONNECT_TIMEOUT_US),
+        retries: settings.read(setting::RETRIES),
+        retries_accepted: settings.read(setting::RETRIES_ACCEPTED),
+        breaker: settings.read(setting::BREAKER),
+        breaker_open_us: settings.read(setting::BREAKER_OPEN_US),
+        client_timeout_us: settings.read(setting::CLIENT_TIMEOUT_US),
+        workers: settings.read(setting::WORKERS),
+        queue: settings.read(setting::QUEUE),
+        service_us: settings.read(setting::SERVICE_US),
+        is_exponential: settings.read(setting::IS_EXPONENTIAL),
+        lease_us: settings.read(setting::LEASE_US),
+        fetch_us: settings.read(setting::FETCH_US),
         ..Params::default()
     }
 }

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{
-    self, BALANCER, Balance, Balancer, Message, Note, REGISTRY, SERVER, Status,
+    self, BALANCER, Balance, Balancer, HealthChecking, Message, Note, REGISTRY, SERVER, Status,
 };
 use faultscope_sim::{
     Action, ActiveFault, Observation, Property, PropertyKind, Status as NodeStatus, StepKind, TypedMonitor,
@@ -16,7 +16,7 @@ use super::{Node, Step, World, query};
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     // Network faults cannot hide a dead server from direct checks, but they can make the registry
     // unreachable.
-    let has_registry = settings.choice(setting::CHECKS) == setting::Checks::Registry;
+    let has_registry = settings.read(setting::CHECKS) == HealthChecking::Registry;
     let scope = if has_registry { DisturbingFaults::All } else { DisturbingFaults::Balancers };
     let detected = QuietPeriod { required_us: detection_deadline_us(settings), last_fault_us: None, scope };
     let settled =
@@ -57,13 +57,11 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 /// Returns the deadline for marking a dead server down: `fall` failed checks, or lease expiry plus registry
 /// polling.
 fn detection_deadline_us(settings: &Settings) -> u64 {
-    let detection_us = match settings.choice(setting::CHECKS) {
-        setting::Checks::Registry => {
-            settings.number(setting::LEASE_US) + 2 * settings.number(setting::FETCH_US)
-        }
+    let detection_us = match settings.read(setting::CHECKS) {
+        HealthChecking::Registry => settings.read(setting::LEASE_US) + 2 * settings.read(setting::FETCH_US),
         _ => {
-            settings.number(setting::FALL)
-                * (settings.number(setting::CHECK_US) + settings.number(setting::CHECK_TIMEOUT_US))
+            u64::from(settings.read(setting::FALL))
+                * (settings.read(setting::CHECK_US) + settings.read(setting::CHECK_TIMEOUT_US))
         }
     };
     detection_us + 2 * settings.round_trip_us()
@@ -71,17 +69,14 @@ fn detection_deadline_us(settings: &Settings) -> u64 {
 
 /// Returns the time after which a healed fault has no remaining effect.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    let readmission_us = (settings.number(setting::RISE) + 1) * settings.number(setting::CHECK_US)
-        + settings.number(setting::EJECT_US);
+    let readmission_us = (u64::from(settings.read(setting::RISE)) + 1) * settings.read(setting::CHECK_US)
+        + settings.read(setting::EJECT_US);
     let timeouts_us =
-        2 * settings.number(setting::CLIENT_TIMEOUT_US) + settings.number(setting::SERVER_TIMEOUT_US);
+        2 * settings.read(setting::CLIENT_TIMEOUT_US) + settings.read(setting::SERVER_TIMEOUT_US);
     // The time to drain full queues with only a sixth of the servers' capacity to spare.
-    let drain_us = 6 * settings.number(setting::QUEUE) * settings.number(setting::SERVICE_US)
-        / settings.number(setting::WORKERS);
-    let breaker_us = match settings.choice(setting::BREAKER) {
-        setting::Breaker::None => 0,
-        _ => settings.number(setting::BREAKER_OPEN_US),
-    };
+    let drain_us = 6 * u64::from(settings.read(setting::QUEUE)) * settings.read(setting::SERVICE_US)
+        / u64::from(settings.read(setting::WORKERS));
+    let breaker_us = settings.read(setting::BREAKER).map_or(0, |_| settings.read(setting::BREAKER_OPEN_US));
     (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us + breaker_us)
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }

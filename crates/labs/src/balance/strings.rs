@@ -1,5 +1,7 @@
 //! Localised strings generated from `balance.i18n`.
 
-use faultscope_protocol::balance::{Algorithm, Command, Message, Note, Reply, Status};
+use faultscope_protocol::balance::{
+    Algorithm, BreakerPosition, Command, HealthChecking, Message, Note, Params, Reply, Status,
+};
 
 include!(concat!(env!("OUT_DIR"), "/balance/balance.rs"));

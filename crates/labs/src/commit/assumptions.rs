@@ -26,27 +26,27 @@ pub(super) const SYNCHRONOUS_ASSUMPTIONS: Assumptions = Assumptions {
 
 const LONG_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_VOTE_TIMEOUT,
-    holds: |settings| settings.number(setting::VOTE_TIMEOUT_US) > voting_time_us(settings),
+    holds: |settings| settings.read(setting::VOTE_TIMEOUT_US) > voting_time_us(settings),
 };
 /// In Paxos Commit, a vote reaches the coordinator through an acceptor, which logs it.
 const LONG_PAXOS_VOTE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_PAXOS_VOTE_TIMEOUT,
     holds: |settings| {
-        settings.number(setting::VOTE_TIMEOUT_US) > voting_time_us(settings) + settings.round_trip_us() / 2
+        settings.read(setting::VOTE_TIMEOUT_US) > voting_time_us(settings) + settings.round_trip_us() / 2
     },
 };
 /// A premature inquiry makes other participants abort, except in plain 2PC, where inquiries go only to the
 /// coordinator.
 const LONG_DECISION_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::LONG_DECISION_TIMEOUT,
-    holds: |settings| settings.number(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
+    holds: |settings| settings.read(setting::INQUIRY_US) > 2 * settings.round_trip_us(),
 };
 
 impl LabAssumptions for CommitModel {
     /// Allows ten periods of the slowest timer, and at least enough time for a client to exhaust its retries.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let timers = [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US]
-            .map(|key| settings.number(key));
+        let timers =
+            [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US].map(|key| settings.read(key));
         let slowest_us = timers.into_iter().max().unwrap_or_default();
         let Params { begin_retry_us, begin_attempts, .. } = self.params(settings);
         slowest_us.saturating_mul(10).max(begin_retry_us.saturating_mul(u64::from(begin_attempts) + 1))
@@ -69,6 +69,6 @@ impl LabAssumptions for CommitModel {
 /// Returns the time to allow for collecting votes, in microseconds. A disk does one forced write at a time,
 /// so a vote can wait behind a vote and a decision for each client.
 fn voting_time_us(settings: &Settings) -> u64 {
-    let writes_us = settings.number(setting::CLIENTS) * settings.range(engine::DISK_US).1;
-    2 * (settings.range(engine::LATENCY_US).1 + writes_us) + settings.number(setting::PREPARE_WORK_US)
+    let writes_us = u64::from(settings.read(setting::CLIENTS)) * settings.read(engine::DISK_US).1;
+    2 * (settings.read(engine::LATENCY_US).1 + writes_us) + settings.read(setting::PREPARE_WORK_US)
 }

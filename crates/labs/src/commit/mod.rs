@@ -14,16 +14,16 @@ mod strings;
 mod tests;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::schema::Preset;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::commit::{Commit, Variant as Protocol};
+use faultscope_framework::without;
+use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
 use self::experiments::costs;
 use self::model::CommitModel;
-use self::strings::variant;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Commit>;
 type Node<'a> = TypedNode<'a, Commit>;
@@ -51,49 +51,35 @@ const NONBLOCKING_CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-
 const FORGETFUL_COUNTEREXAMPLE: &str =
     "commit:forgetful-coordinator;r1;s82;@440000loss.71440;@1200000crash.n1;@1200001restart.n1";
 
+/// For the protocols in which a transfer takes longer.
+const MORE_CLIENTS: &[Preset] = &[setting::CLIENTS.preset(3)];
+
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
-    &VariantRow {
-        info: &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: CommitModel { protocol: Protocol::TwoPhase },
-    },
-    &VariantRow {
-        info: &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: CommitModel { protocol: Protocol::Cooperative },
-    },
-    &VariantRow {
-        info: &variant::THREE_PHASE.correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS),
-        preset: &[],
-        model: CommitModel { protocol: Protocol::ThreePhase },
-    },
-    &VariantRow {
-        info: &variant::PAXOS_COMMIT.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: CommitModel { protocol: Protocol::PaxosCommit },
-    },
-    &VariantRow {
-        info: &variant::IMPATIENT.naive(
+    &variant::TWO_PHASE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::TwoPhase }),
+    &variant::COOPERATIVE.correct(ASSUMPTIONS, CLAIMS).row(CommitModel { protocol: Protocol::Cooperative }),
+    &variant::THREE_PHASE
+        .correct(SYNCHRONOUS_ASSUMPTIONS, NONBLOCKING_CLAIMS)
+        .row(CommitModel { protocol: Protocol::ThreePhase })
+        .preset(MORE_CLIENTS),
+    &variant::PAXOS_COMMIT
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(CommitModel { protocol: Protocol::PaxosCommit })
+        .preset(MORE_CLIENTS),
+    &variant::IMPATIENT
+        .naive(
             "commit:impatient;r1;s14;@460000latency.n1-n4.455670",
             ASSUMPTIONS,
             &["ac1", "money-conserved"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "uncertain-asks")],
-        model: CommitModel { protocol: Protocol::TwoPhase },
-    },
-    &VariantRow {
-        info: &variant::FORGETFUL_COORDINATOR.naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"]),
-        preset: &[(DISABLED_RULES_KEY, "force-commit")],
-        model: CommitModel { protocol: Protocol::TwoPhase },
-    },
-    &VariantRow {
-        info: &variant::SILENCE_IS_CONSENT.naive(
-            "commit:silence-is-consent;r1;s7;@400000crash.n2",
-            ASSUMPTIONS,
-            &["ac3", "money-conserved"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "commit-on-all-yes")],
-        model: CommitModel { protocol: Protocol::TwoPhase },
-    },
+        )
+        .row(CommitModel { protocol: Protocol::TwoPhase })
+        .preset(&[without![Rule::UncertainAsks]]),
+    &variant::FORGETFUL_COORDINATOR
+        .naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"])
+        .row(CommitModel { protocol: Protocol::TwoPhase })
+        .preset(&[without![Rule::ForceCommit]]),
+    &variant::SILENCE_IS_CONSENT
+        .naive("commit:silence-is-consent;r1;s7;@400000crash.n2", ASSUMPTIONS, &["ac3", "money-conserved"])
+        .row(CommitModel { protocol: Protocol::TwoPhase })
+        .preset(&[without![Rule::CommitOnAllYes]]),
 ];

@@ -7,8 +7,8 @@ use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine_settings,
+    ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting,
+    engine_settings,
 };
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
@@ -18,8 +18,6 @@ use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 use super::strings::{self, argument, command, command_name, setting};
 use super::{World, properties, query};
 
-/// The balance of every account when a run begins.
-const INITIAL_BALANCE: i64 = 100;
 /// Delay before an unforced write becomes durable.
 const LAZY_WRITE_US: u64 = 60_000;
 /// Maximum debit in an ordinary generated transfer.
@@ -28,7 +26,7 @@ const AMOUNT_MAX: u32 = 20;
 const OVERDRAWN_ONE_IN: u32 = 12;
 /// An amount larger than any balance.
 const OVERDRAFT_AMOUNT: i64 = 1_000_000;
-const PARTICIPANTS_MAX: u64 = 8;
+pub(super) const PARTICIPANTS_MAX: u64 = 8;
 
 pub(super) struct CommitModel {
     pub(super) protocol: Protocol,
@@ -47,22 +45,22 @@ impl LabModel for CommitModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Commit> {
-        let participants = settings.number(setting::PARTICIPANTS);
+        let participants = settings.read(setting::PARTICIPANTS);
         let params = self.params(settings);
-        let roles = [(1, COORDINATOR), (participants as u16, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
+        let roles = [(1, COORDINATOR), (participants, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
         let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..25_000,
                 setting::THINK_US,
-                settings.number(setting::TRANSFERS),
+                settings.read(setting::TRANSFERS),
                 move |params, _, _, env| random_transfer(participants as u32, params, env),
             )),
             parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
-            ..ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+            ..ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
         }
     }
 
@@ -72,7 +70,7 @@ impl LabModel for CommitModel {
         if self.protocol == Protocol::ThreePhase {
             return Vec::new();
         }
-        let participants = settings.number(setting::PARTICIPANTS) as u16;
+        let participants = settings.read(setting::PARTICIPANTS);
         vec![(2..=participants + 1).map(NodeId::server).collect()]
     }
 
@@ -92,37 +90,31 @@ impl CommitModel {
         Params {
             variant: self.protocol,
             without: settings.disabled_rule_mask(),
-            vote_timeout_us: settings.number(setting::VOTE_TIMEOUT_US),
-            retry_us: settings.number(setting::RETRY_US),
-            inquiry_us: settings.number(setting::INQUIRY_US),
-            prepare_work_us: settings.number(setting::PREPARE_WORK_US),
-            accounts: settings.number(setting::ACCOUNTS) as u32,
-            initial_balance: INITIAL_BALANCE,
-            faults: if self.protocol == Protocol::PaxosCommit {
-                settings.number(setting::FAULTS) as u16
-            } else {
-                0
-            },
+            vote_timeout_us: settings.read(setting::VOTE_TIMEOUT_US),
+            retry_us: settings.read(setting::RETRY_US),
+            inquiry_us: settings.read(setting::INQUIRY_US),
+            prepare_work_us: settings.read(setting::PREPARE_WORK_US),
+            accounts: settings.read(setting::ACCOUNTS),
+            faults: settings.read_offered(setting::FAULTS).unwrap_or(0),
             ..Params::default()
         }
     }
 }
 
 fn protocol_settings(protocol: Protocol) -> Vec<Setting> {
-    let takes_longer = matches!(protocol, Protocol::ThreePhase | Protocol::PaxosCommit);
-    let mut settings = vec![setting::PARTICIPANTS.number(2..=PARTICIPANTS_MAX, 4)];
+    let mut settings = vec![setting::PARTICIPANTS.schema()];
     if protocol == Protocol::PaxosCommit {
-        settings.push(setting::FAULTS.number(0..=3, 1));
+        settings.push(setting::FAULTS.schema());
     }
     settings.extend([
-        setting::CLIENTS.number(1..=3, if takes_longer { 3 } else { 2 }),
-        setting::VOTE_TIMEOUT_US.micros(250_000),
-        setting::RETRY_US.micros(150_000),
-        setting::INQUIRY_US.micros(120_000),
-        setting::PREPARE_WORK_US.micros(4_000).within(0..=MAX_DURATION_US),
-        setting::ACCOUNTS.number(1..=20, 8),
-        setting::TRANSFERS.number(0..=1_000_000, 1_000_000),
-        setting::THINK_US.range((4_000, 16_000)).within(0..=MAX_DURATION_US),
+        setting::CLIENTS.schema(),
+        setting::VOTE_TIMEOUT_US.schema(),
+        setting::RETRY_US.schema(),
+        setting::INQUIRY_US.schema(),
+        setting::PREPARE_WORK_US.schema(),
+        setting::ACCOUNTS.schema(),
+        setting::TRANSFERS.schema(),
+        setting::THINK_US.schema(),
     ]);
     settings
 }

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::commit::{
-    Command, Decision, DecisionReason, Message, NoVoteReason, Note, Reply, State, TransferPart,
+    Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State, TransferPart,
     TransferRejectReason, Vote,
 };
 

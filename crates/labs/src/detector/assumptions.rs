@@ -3,7 +3,7 @@
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
-use faultscope_protocol::detector::margin_us;
+use faultscope_protocol::detector::{DetectionMethod, margin_us};
 use faultscope_sim::FaultKind;
 
 use super::model::{DetectorModel, params};
@@ -19,36 +19,36 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_HEARTBEAT_TIMEOUT,
         holds: |settings| {
-            settings.choice(setting::METHOD) != setting::Method::Heartbeat
-                || settings.number(setting::TIMEOUT_US) > settings.number(setting::INTERVAL_US)
+            settings.read(setting::METHOD) != DetectionMethod::Heartbeat
+                || settings.read(setting::TIMEOUT_US) > settings.read(setting::INTERVAL_US)
         },
     },
     SettingConstraint {
         description: strings::LONG_PHI_MARGIN,
         holds: |settings| {
-            settings.choice(setting::METHOD) != setting::Method::Phi || phi_covers_interval(settings)
+            settings.read(setting::METHOD) != DetectionMethod::Phi || phi_covers_interval(settings)
         },
     },
     SettingConstraint {
         description: strings::LONG_PING_TIMEOUT,
         holds: |settings| {
-            !matches!(settings.choice(setting::METHOD), setting::Method::Ping | setting::Method::Swim)
-                || settings.number(setting::ACK_US) > settings.round_trip_us()
+            !matches!(settings.read(setting::METHOD), DetectionMethod::Ping | DetectionMethod::Swim)
+                || settings.read(setting::ACK_US) > settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::LONG_PING_INTERVAL,
         holds: |settings| {
-            settings.choice(setting::METHOD) != setting::Method::Ping
-                || settings.number(setting::INTERVAL_US) > settings.number(setting::ACK_US)
+            settings.read(setting::METHOD) != DetectionMethod::Ping
+                || settings.read(setting::INTERVAL_US) > settings.read(setting::ACK_US)
         },
     },
     SettingConstraint {
         description: strings::LONG_SWIM_INTERVAL,
         holds: |settings| {
-            settings.choice(setting::METHOD) != setting::Method::Swim
-                || settings.number(setting::INTERVAL_US)
-                    > settings.number(setting::ACK_US) + 2 * settings.round_trip_us()
+            settings.read(setting::METHOD) != DetectionMethod::Swim
+                || settings.read(setting::INTERVAL_US)
+                    > settings.read(setting::ACK_US) + 2 * settings.round_trip_us()
         },
     },
 ];
@@ -73,7 +73,7 @@ impl LabAssumptions for DetectorModel {
 /// Returns whether phi tolerates the silence between two heartbeats. A burst can drive the estimated interval to
 /// zero, leaving only the pause and the margin.
 fn phi_covers_interval(settings: &Settings) -> bool {
-    let (min_latency_us, max_latency_us) = settings.range(engine::LATENCY_US);
+    let (min_latency_us, max_latency_us) = settings.read(engine::LATENCY_US);
     let params = params(settings);
     let silence_us = params.interval_us + max_latency_us - min_latency_us;
     silence_us + params.tick_us < params.pause_us + margin_us(params.threshold * 100, params.deviation_us)

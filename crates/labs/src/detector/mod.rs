@@ -16,9 +16,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::detector::Member;
+use faultscope_framework::without;
+use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -64,33 +64,28 @@ const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &HEARTBEAT,
-    &VariantRow {
-        info: &variant::PING.correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN]),
-        preset: &[(setting::METHOD.key, setting::Method::Ping.id())],
-        model: DetectorModel,
-    },
+    &variant::PING
+        .correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN])
+        .row(DetectorModel)
+        .preset(&[setting::METHOD.preset(DetectionMethod::Ping)]),
     &PHI,
     &SWIM,
-    &VariantRow {
-        info: &variant::EAGER.naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY]),
-        preset: &[(setting::TIMEOUT_US.key, "202000"), (DISABLED_RULES_KEY, "learn-timeout")],
-        model: DetectorModel,
-    },
-    &VariantRow {
-        info: &variant::TCP_CHECK.naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS]),
-        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "process-answers")],
-        model: DetectorModel,
-    },
-    &VariantRow {
-        info: &variant::N_IN_A_ROW.naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN]),
-        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "count-all")],
-        model: DetectorModel,
-    },
-    &VariantRow {
-        info: &variant::SEND_ONLY.naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS]),
-        preset: &[(setting::METHOD.key, setting::Method::Ping.id()), (DISABLED_RULES_KEY, "await-ack")],
-        model: DetectorModel,
-    },
+    &variant::EAGER
+        .naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY])
+        .row(DetectorModel)
+        .preset(&[setting::TIMEOUT_US.preset(202_000), without![Rule::LearnTimeout]]),
+    &variant::TCP_CHECK
+        .naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS])
+        .row(DetectorModel)
+        .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::ProcessAnswers]]),
+    &variant::N_IN_A_ROW
+        .naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN])
+        .row(DetectorModel)
+        .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::CountAll]]),
+    &variant::SEND_ONLY
+        .naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS])
+        .row(DetectorModel)
+        .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::AwaitAck]]),
     &monitor::SCRAPE,
     &monitor::BY_TRACE,
     &monitor::BY_SUSPICION,
@@ -98,14 +93,12 @@ static VARIANTS: &[&dyn Variant] = &[
 ];
 
 static HEARTBEAT: VariantRow<DetectorModel> =
-    VariantRow { info: &variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: DetectorModel };
-static PHI: VariantRow<DetectorModel> = VariantRow {
-    info: &variant::PHI.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[(setting::METHOD.key, setting::Method::Phi.id())],
-    model: DetectorModel,
-};
-static SWIM: VariantRow<DetectorModel> = VariantRow {
-    info: &variant::SWIM.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[(setting::METHOD.key, setting::Method::Swim.id()), (setting::MEMBERS.key, "5")],
-    model: DetectorModel,
-};
+    variant::HEARTBEAT.correct(ASSUMPTIONS, CLAIMS).row(DetectorModel);
+static PHI: VariantRow<DetectorModel> = variant::PHI
+    .correct(ASSUMPTIONS, CLAIMS)
+    .row(DetectorModel)
+    .preset(&[setting::METHOD.preset(DetectionMethod::Phi)]);
+static SWIM: VariantRow<DetectorModel> = variant::SWIM
+    .correct(ASSUMPTIONS, CLAIMS)
+    .row(DetectorModel)
+    .preset(&[setting::METHOD.preset(DetectionMethod::Swim), setting::MEMBERS.preset(5)]);

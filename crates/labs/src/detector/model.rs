@@ -5,8 +5,7 @@ use std::sync::Arc;
 use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, SettingKey, Settings,
-    disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::detector::{Command, DetectionMethod, Member, Params, Rule};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
@@ -39,22 +38,21 @@ impl LabModel for DetectorModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::METHOD.choice(),
-            setting::MEMBERS.number(2..=100, 4),
-            setting::INTERVAL_US.micros(defaults.interval_us),
-            setting::TIMEOUT_US.micros(defaults.timeout_us),
-            setting::ACK_US.micros(defaults.ack_us),
-            setting::MISSES.number(1..=10, u64::from(defaults.misses)),
-            setting::THRESHOLD.number(5..=200, u64::from(defaults.threshold)),
-            setting::PAUSE_US.micros(defaults.pause_us).within(0..=MAX_DURATION_US),
-            setting::DEVIATION_US.micros(defaults.deviation_us),
-            setting::LOOK_US.micros(defaults.tick_us),
-            setting::HELPERS.number(0..=10, u64::from(defaults.indirect_probes)),
-            setting::SUSPICION_US.micros(defaults.suspicion_us),
-            setting::ALONE_US.micros(defaults.max_suspicion_us),
-            setting::GOSSIP_US.micros(defaults.gossip_us).within(0..=MAX_DURATION_US),
+            setting::METHOD.schema(),
+            setting::MEMBERS.schema(),
+            setting::INTERVAL_US.schema(),
+            setting::TIMEOUT_US.schema(),
+            setting::ACK_US.schema(),
+            setting::MISSES.schema(),
+            setting::THRESHOLD.schema(),
+            setting::PAUSE_US.schema(),
+            setting::DEVIATION_US.schema(),
+            setting::LOOK_US.schema(),
+            setting::HELPERS.schema(),
+            setting::SUSPICION_US.schema(),
+            setting::ALONE_US.schema(),
+            setting::GOSSIP_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 12_000), (0, 1_000)));
@@ -63,37 +61,24 @@ impl LabModel for DetectorModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Member> {
         let machine = TypedFactory { params: Arc::new(params(settings)), workload: None, parse_command };
-        ClusterSpec::new(&[(settings.number(setting::MEMBERS) as u16, 0)], 0, machine)
+        ClusterSpec::new(&[(settings.read(setting::MEMBERS), 0)], 0, machine)
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
-        use setting::Method::{Heartbeat, Phi, Ping, Swim};
-        let is_among = |keys: &[SettingKey<u64>]| keys.iter().any(|setting| setting.key == key);
-        let methods: &[setting::Method] = match () {
-            () if is_among(&[setting::TIMEOUT_US]) => &[Heartbeat],
-            () if is_among(&[setting::ACK_US]) => &[Ping, Swim],
-            () if is_among(&[setting::MISSES]) => &[Ping],
-            () if is_among(&[
-                setting::THRESHOLD,
-                setting::PAUSE_US,
-                setting::DEVIATION_US,
-                setting::LOOK_US,
-            ]) =>
-            {
-                &[Phi]
-            }
-            () if is_among(&[
-                setting::HELPERS,
-                setting::SUSPICION_US,
-                setting::ALONE_US,
-                setting::GOSSIP_US,
-            ]) =>
-            {
-                &[Swim]
-            }
+        use DetectionMethod::{Heartbeat, Phi, Ping, Swim};
+        let phi_keys =
+            [setting::THRESHOLD.key, setting::PAUSE_US.key, setting::DEVIATION_US.key, setting::LOOK_US.key];
+        let swim_keys =
+            [setting::HELPERS.key, setting::SUSPICION_US.key, setting::ALONE_US.key, setting::GOSSIP_US.key];
+        let methods: &[DetectionMethod] = match () {
+            () if key == setting::TIMEOUT_US.key => &[Heartbeat],
+            () if key == setting::ACK_US.key => &[Ping, Swim],
+            () if key == setting::MISSES.key => &[Ping],
+            () if phi_keys.contains(&key) => &[Phi],
+            () if swim_keys.contains(&key) => &[Swim],
             () => return None,
         };
-        (!methods.contains(&settings.choice(setting::METHOD))).then_some(setting::METHOD.key)
+        (!methods.contains(&settings.read(setting::METHOD))).then_some(setting::METHOD.key)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -103,24 +88,19 @@ impl LabModel for DetectorModel {
 
 pub(super) fn params(settings: &Settings) -> Params {
     Params {
-        method: match settings.choice(setting::METHOD) {
-            setting::Method::Ping => DetectionMethod::Ping,
-            setting::Method::Phi => DetectionMethod::Phi,
-            setting::Method::Swim => DetectionMethod::Swim,
-            _ => DetectionMethod::Heartbeat,
-        },
+        method: settings.read(setting::METHOD),
         without: settings.disabled_rule_mask(),
-        interval_us: settings.number(setting::INTERVAL_US),
-        timeout_us: settings.number(setting::TIMEOUT_US),
-        ack_us: settings.number(setting::ACK_US),
-        misses: settings.number(setting::MISSES) as u32,
-        threshold: settings.number(setting::THRESHOLD) as u32,
-        tick_us: settings.number(setting::LOOK_US),
-        deviation_us: settings.number(setting::DEVIATION_US),
-        pause_us: settings.number(setting::PAUSE_US),
-        indirect_probes: settings.number(setting::HELPERS) as u32,
-        suspicion_us: settings.number(setting::SUSPICION_US),
-        max_suspicion_us: settings.number(setting::ALONE_US),
-        gossip_us: settings.number(setting::GOSSIP_US),
+        interval_us: settings.read(setting::INTERVAL_US),
+        timeout_us: settings.read(setting::TIMEOUT_US),
+        ack_us: settings.read(setting::ACK_US),
+        misses: settings.read(setting::MISSES),
+        threshold: settings.read(setting::THRESHOLD),
+        tick_us: settings.read(setting::LOOK_US),
+        deviation_us: settings.read(setting::DEVIATION_US),
+        pause_us: settings.read(setting::PAUSE_US),
+        indirect_probes: settings.read(setting::HELPERS),
+        suspicion_us: settings.read(setting::SUSPICION_US),
+        max_suspicion_us: settings.read(setting::ALONE_US),
+        gossip_us: settings.read(setting::GOSSIP_US),
     }
 }

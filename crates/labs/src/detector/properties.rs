@@ -16,7 +16,7 @@ use super::{Node, Step, World};
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let dead = DeadMembers { deadline_us: detection_deadline_us(settings), ..DeadMembers::default() };
     let tracker = AccuracyState {
-        needed_us: 3 * settings.number(setting::INTERVAL_US),
+        needed_us: 3 * settings.read(setting::INTERVAL_US),
         since_us: 0,
         has_false_suspicion: false,
     };
@@ -32,9 +32,9 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         Property::new("mistake", PropertyKind::Sometimes, TypedMonitor::boxed((), false_suspicion)),
         Property::new("disagreement", PropertyKind::Sometimes, TypedMonitor::boxed((), disagreement)),
     ];
-    if settings.choice(setting::METHOD) == setting::Method::Ping {
+    if settings.read(setting::METHOD) == DetectionMethod::Ping {
         let monitor = TypedMonitor::boxed(PingHistory::new(), flapping_seen);
-        let pairs = settings.number(setting::MEMBERS).pow(2) as u32;
+        let pairs = u32::from(settings.read(setting::MEMBERS)).pow(2);
         let bytes = pairs * size_of::<((NodeId, NodeId), RecentPings)>() as u32;
         properties
             .push(Property::new("flapping-seen", PropertyKind::Always, monitor).with_snapshot_bytes(bytes));
@@ -44,18 +44,18 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the deadline for suspecting a silent member. Phi may adapt to tolerate a longer silence.
 fn detection_deadline_us(settings: &Settings) -> u64 {
-    let interval_us = settings.number(setting::INTERVAL_US);
-    let timeout_us = match settings.choice(setting::METHOD) {
-        setting::Method::Heartbeat => 4 * settings.number(setting::TIMEOUT_US),
-        setting::Method::Ping => {
-            (settings.number(setting::MISSES) + 1) * interval_us + settings.number(setting::ACK_US)
+    let interval_us = settings.read(setting::INTERVAL_US);
+    let timeout_us = match settings.read(setting::METHOD) {
+        DetectionMethod::Heartbeat => 4 * settings.read(setting::TIMEOUT_US),
+        DetectionMethod::Ping => {
+            (u64::from(settings.read(setting::MISSES)) + 1) * interval_us + settings.read(setting::ACK_US)
         }
-        setting::Method::Phi => {
-            let threshold = settings.number(setting::THRESHOLD) as u32 * 100;
-            let margin_us = margin_us(threshold, settings.number(setting::DEVIATION_US));
-            20 * interval_us + settings.number(setting::PAUSE_US) + margin_us
+        DetectionMethod::Phi => {
+            let threshold = settings.read(setting::THRESHOLD) * 100;
+            let margin_us = margin_us(threshold, settings.read(setting::DEVIATION_US));
+            20 * interval_us + settings.read(setting::PAUSE_US) + margin_us
         }
-        _ => 2 * settings.number(setting::MEMBERS) * interval_us * u64::from(MAX_HEALTH_MULTIPLIER),
+        _ => 2 * u64::from(settings.read(setting::MEMBERS)) * interval_us * u64::from(MAX_HEALTH_MULTIPLIER),
     };
     timeout_us + settings.round_trip_us()
 }
@@ -64,12 +64,12 @@ fn detection_deadline_us(settings: &Settings) -> u64 {
 pub(super) fn settle_us(settings: &Settings) -> u64 {
     // Ping needs ten successful probes. In SWIM, local health recovers over 8 + 7 + … + 1 rounds, and then
     // every pair must probe.
-    let rounds = if settings.choice(setting::METHOD) == setting::Method::Swim {
-        39 + 2 * settings.number(setting::MEMBERS)
+    let rounds = if settings.read(setting::METHOD) == DetectionMethod::Swim {
+        39 + 2 * u64::from(settings.read(setting::MEMBERS))
     } else {
         16
     };
-    (rounds * settings.number(setting::INTERVAL_US) + 2 * settings.round_trip_us())
+    (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us())
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 

@@ -1,7 +1,7 @@
 //! Localised strings generated from `detector.i18n`, and their formatting functions.
 
 use faultscope_protocol::detector::{
-    Command, DetectionMethod, MembershipUpdate, Message, Note, PeerStatus, Reply,
+    Command, DetectionMethod, MembershipUpdate, Message, Note, Params, PeerStatus, Reply,
 };
 
 include!(concat!(env!("OUT_DIR"), "/detector/detector.rs"));

@@ -46,8 +46,7 @@ pub(super) const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
 const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
     description: strings::FREQUENT_HEARTBEATS,
     holds: |settings| {
-        settings.number(setting::DETECT_US)
-            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+        settings.read(setting::DETECT_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
     },
 };
 
@@ -55,7 +54,7 @@ const BULLY_CONSTRAINTS: &[SettingConstraint] = &[
     FREQUENT_HEARTBEATS,
     SettingConstraint {
         description: strings::LONG_ANSWER_TIMEOUT,
-        holds: |settings| settings.number(setting::ANSWER_US) > settings.round_trip_us(),
+        holds: |settings| settings.read(setting::ANSWER_US) > settings.round_trip_us(),
     },
 ];
 
@@ -64,8 +63,8 @@ const RING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_RING_TIMEOUT,
         holds: |settings| {
-            settings.number(setting::DETECT_US)
-                > settings.number(setting::PARTICIPANTS) * settings.round_trip_us()
+            settings.read(setting::DETECT_US)
+                > u64::from(settings.read(setting::PARTICIPANTS)) * settings.round_trip_us()
         },
     },
 ];
@@ -76,24 +75,24 @@ const SERVICE_CONSTRAINTS: &[SettingConstraint] = &[
         // A client assumes that an acknowledged ping was sent a whole interval ago, and the next
         // acknowledgement takes another interval.
         holds: |settings| {
-            settings.number(setting::SESSION_TIMEOUT_US)
-                > 2 * settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+            settings.read(setting::SESSION_TIMEOUT_US)
+                > 2 * settings.read(setting::PING_US) + 2 * settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::LONG_SERVICE_TIMEOUT,
         holds: |settings| {
-            settings.range(setting::SERVICE_ELECTION_US).0
-                > settings.number(setting::SERVICE_HEARTBEAT_US) + settings.round_trip_us()
+            settings.read(setting::SERVICE_ELECTION_US).0
+                > settings.read(setting::SERVICE_HEARTBEAT_US) + settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::RANDOM_SERVICE_TIMEOUT,
         holds: |settings| {
-            settings.number(setting::SERVICE_SERVERS) == 1
-                || settings.range(setting::SERVICE_ELECTION_US).1
-                    - settings.range(setting::SERVICE_ELECTION_US).0
-                    > settings.range(engine::LATENCY_US).1
+            settings.read(setting::SERVICE_SERVERS) == 1
+                || settings.read(setting::SERVICE_ELECTION_US).1
+                    - settings.read(setting::SERVICE_ELECTION_US).0
+                    > settings.read(engine::LATENCY_US).1
         },
     },
 ];
@@ -112,7 +111,7 @@ impl LabAssumptions for ElectionModel {
                 + service.retry_us * 4
         } else {
             timeouts_us
-                + settings.range(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
+                + settings.read(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
         waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }

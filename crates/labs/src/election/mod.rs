@@ -14,14 +14,14 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::election::{Election, Variant as Algorithm};
+use faultscope_framework::without;
+use faultscope_protocol::election::{Election, Rule, Variant as Algorithm};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
 use self::model::ElectionModel;
-use self::strings::variant;
+use self::strings::{setting, variant};
 
 type World<'a> = TypedWorld<'a, Election>;
 type Node<'a> = TypedNode<'a, Election>;
@@ -61,30 +61,22 @@ const SINGLE_ZNODE_RUN: &str = "election:znode-same-word;r1;s1";
 /// A run in which the leader's crash wakes every other candidate.
 const HERD_RUN: &str = "election:znode-herd;r1;s1;@1500000crash.n3";
 
-static BULLY: VariantRow<ElectionModel> = VariantRow {
-    info: &variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: ElectionModel { algorithm: Algorithm::Bully },
-};
+static BULLY: VariantRow<ElectionModel> =
+    variant::BULLY.correct(BULLY_ASSUMPTIONS, GUARANTEES).row(ElectionModel { algorithm: Algorithm::Bully });
 
-static RING: VariantRow<ElectionModel> = VariantRow {
-    info: &variant::RING.correct(RING_ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: ElectionModel { algorithm: Algorithm::Ring },
-};
+static RING: VariantRow<ElectionModel> = variant::RING
+    .correct(RING_ASSUMPTIONS, GUARANTEES)
+    .row(ElectionModel { algorithm: Algorithm::Ring })
+    .preset(&[setting::DETECT_US.preset(1_000_000)]);
 
-static ZNODE: VariantRow<ElectionModel> = VariantRow {
-    info: &variant::ZNODE
-        .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"]),
-    preset: &[],
-    model: ElectionModel { algorithm: Algorithm::Znode },
-};
+static ZNODE: VariantRow<ElectionModel> = variant::ZNODE
+    .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"])
+    .row(ElectionModel { algorithm: Algorithm::Znode });
 
-static RANDOM_MAX: VariantRow<ElectionModel> = VariantRow {
-    info: &variant::RANDOM_MAX.naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-    preset: &[(DISABLED_RULES_KEY, "ties-by-id")],
-    model: ElectionModel { algorithm: Algorithm::RandomMax },
-};
+static RANDOM_MAX: VariantRow<ElectionModel> = variant::RANDOM_MAX
+    .naive(TIE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
+    .row(ElectionModel { algorithm: Algorithm::RandomMax })
+    .preset(&[without![Rule::TiesById]]);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
@@ -92,24 +84,18 @@ static VARIANTS: &[&dyn Variant] = &[
     &RING,
     &ZNODE,
     &RANDOM_MAX,
-    &VariantRow {
-        info: &variant::RANDOM_PAIRWISE.naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: &[(DISABLED_RULES_KEY, "greatest-leads")],
-        model: ElectionModel { algorithm: Algorithm::RandomMax },
-    },
-    &VariantRow {
-        info: &variant::UNIQUE_MAX.naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: &[],
-        model: ElectionModel { algorithm: Algorithm::RandomMax },
-    },
-    &VariantRow {
-        info: &variant::ZNODE_SAME_WORD.naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY),
-        preset: &[],
-        model: ElectionModel { algorithm: Algorithm::ZnodeSameWord },
-    },
-    &VariantRow {
-        info: &variant::ZNODE_HERD.naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"]),
-        preset: &[(DISABLED_RULES_KEY, "znode-watch")],
-        model: ElectionModel { algorithm: Algorithm::Znode },
-    },
+    &variant::RANDOM_PAIRWISE
+        .naive(PAIRWISE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
+        .row(ElectionModel { algorithm: Algorithm::RandomMax })
+        .preset(&[without![Rule::GreatestLeads]]),
+    &variant::UNIQUE_MAX
+        .naive(PARTITION_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
+        .row(ElectionModel { algorithm: Algorithm::RandomMax }),
+    &variant::ZNODE_SAME_WORD
+        .naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
+        .row(ElectionModel { algorithm: Algorithm::ZnodeSameWord }),
+    &variant::ZNODE_HERD
+        .naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"])
+        .row(ElectionModel { algorithm: Algorithm::Znode })
+        .preset(&[without![Rule::ZnodeWatch]]),
 ];

@@ -9,7 +9,7 @@ use faultscope_framework::lab::schema::{
 };
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
-    Command, Election, PARENT_PATH, PARTICIPANT, Params, RingOrder, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
+    Command, Election, PARENT_PATH, PARTICIPANT, Params, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
     Variant as Algorithm,
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
@@ -66,7 +66,7 @@ impl LabModel for ElectionModel {
 
 /// Replaces the simulator's message ordering setting with one for FIFO links.
 fn use_fifo_links(engine: &mut [Setting]) {
-    let fifo = setting::FIFO.choice();
+    let fifo = setting::FIFO.schema();
     for existing in engine.iter_mut().filter(|existing| existing.key == fifo.key) {
         *existing = fifo;
     }
@@ -77,28 +77,24 @@ impl ElectionModel {
         let mut params = Params {
             variant: self.algorithm,
             without: settings.disabled_rule_mask(),
-            participants: settings.number(setting::PARTICIPANTS) as u16,
+            participants: settings.read(setting::PARTICIPANTS),
             ..Params::default()
         };
         match self.algorithm {
             Algorithm::RandomMax => {
-                params.numbers = settings.number(setting::NUMBERS) as u32;
-                params.collect_us = settings.number(setting::COLLECT_US);
+                params.numbers = settings.read(setting::NUMBERS);
+                params.collect_us = settings.read(setting::COLLECT_US);
                 apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Bully => {
-                params.start = start_mode(settings);
-                params.answer_us = settings.number(setting::ANSWER_US);
-                params.coordinator_us = settings.number(setting::COORDINATOR_US);
+                params.start = settings.read(setting::START);
+                params.answer_us = settings.read(setting::ANSWER_US);
+                params.coordinator_us = settings.read(setting::COORDINATOR_US);
                 apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Ring => {
-                params.start = start_mode(settings);
-                params.order = match settings.choice(setting::ORDER) {
-                    setting::Order::Ascending => RingOrder::Ascending,
-                    setting::Order::Descending => RingOrder::Descending,
-                    _ => RingOrder::Random,
-                };
+                params.start = settings.read(setting::RING_START);
+                params.order = settings.read(setting::ORDER);
                 apply_heartbeat_settings(&mut params, settings);
             }
             Algorithm::Znode | Algorithm::ZnodeSameWord => {
@@ -109,69 +105,59 @@ impl ElectionModel {
     }
 
     fn algorithm_settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
-        let nodes = if self.algorithm.uses_service() { 4 } else { 5 };
-        let mut settings = vec![setting::PARTICIPANTS.number(1..=100, nodes)];
+        let participants = if self.algorithm.uses_service() {
+            setting::PARTICIPANTS.with_default(4)
+        } else {
+            setting::PARTICIPANTS
+        };
+        let mut settings = vec![participants.schema()];
         match self.algorithm {
-            Algorithm::RandomMax => settings.extend([
-                setting::NUMBERS.number(1..=1_000_000, u64::from(defaults.numbers)),
-                setting::COLLECT_US.micros(defaults.collect_us),
-            ]),
+            Algorithm::RandomMax => {
+                settings.extend([setting::NUMBERS.schema(), setting::COLLECT_US.schema()]);
+            }
             Algorithm::Bully => settings.extend([
-                setting::START.choice(),
-                setting::ANSWER_US.micros(defaults.answer_us),
-                setting::COORDINATOR_US.micros(defaults.coordinator_us),
+                setting::START.schema(),
+                setting::ANSWER_US.schema(),
+                setting::COORDINATOR_US.schema(),
             ]),
-            Algorithm::Ring => settings.extend([setting::RING_START.choice(), setting::ORDER.choice()]),
+            Algorithm::Ring => settings.extend([setting::RING_START.schema(), setting::ORDER.schema()]),
             Algorithm::Znode | Algorithm::ZnodeSameWord => {
-                settings.extend(service_settings(&defaults.service));
+                settings.extend(service_settings());
                 return settings;
             }
         }
-        let detect_us = if self.algorithm == Algorithm::Ring { 1_000_000 } else { defaults.detect_us };
-        settings.extend([
-            setting::HEARTBEAT_US.micros(defaults.heartbeat_us),
-            setting::DETECT_US.micros(detect_us),
-        ]);
+        settings.extend([setting::HEARTBEAT_US.schema(), setting::DETECT_US.schema()]);
         settings
     }
 }
 
-fn start_mode(settings: &Settings) -> StartMode {
-    match settings.choice(setting::START) {
-        setting::Start::Settled => StartMode::Settled,
-        setting::Start::Idle => StartMode::Idle,
-        _ => StartMode::Elect,
-    }
-}
-
 fn apply_heartbeat_settings(params: &mut Params, settings: &Settings) {
-    params.heartbeat_us = settings.number(setting::HEARTBEAT_US);
-    params.detect_us = settings.number(setting::DETECT_US);
+    params.heartbeat_us = settings.read(setting::HEARTBEAT_US);
+    params.detect_us = settings.read(setting::DETECT_US);
 }
 
 fn service_params(participants: u16, settings: &Settings) -> coordination::Params {
     coordination::Params {
         without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
         first: participants + 1,
-        count: settings.number(setting::SERVICE_SERVERS) as u16,
+        count: settings.read(setting::SERVICE_SERVERS),
         roots: &[PARENT_PATH],
-        election_timeout_us: settings.range(setting::SERVICE_ELECTION_US),
-        heartbeat_us: settings.number(setting::SERVICE_HEARTBEAT_US),
-        session_timeout_us: settings.number(setting::SESSION_TIMEOUT_US),
-        ping_us: settings.number(setting::PING_US),
-        retry_us: settings.number(setting::RETRY_US),
+        election_timeout_us: settings.read(setting::SERVICE_ELECTION_US),
+        heartbeat_us: settings.read(setting::SERVICE_HEARTBEAT_US),
+        session_timeout_us: settings.read(setting::SESSION_TIMEOUT_US),
+        ping_us: settings.read(setting::PING_US),
+        retry_us: settings.read(setting::RETRY_US),
         ..coordination::Params::default()
     }
 }
 
-fn service_settings(defaults: &coordination::Params) -> [Setting; 6] {
+fn service_settings() -> [Setting; 6] {
     [
-        setting::SERVICE_SERVERS.number(1..=7, u64::from(defaults.count)),
-        setting::SESSION_TIMEOUT_US.micros(defaults.session_timeout_us),
-        setting::PING_US.micros(defaults.ping_us),
-        setting::RETRY_US.micros(defaults.retry_us),
-        setting::SERVICE_HEARTBEAT_US.micros(defaults.heartbeat_us),
-        setting::SERVICE_ELECTION_US.range(defaults.election_timeout_us),
+        setting::SERVICE_SERVERS.schema(),
+        setting::SESSION_TIMEOUT_US.schema(),
+        setting::PING_US.schema(),
+        setting::RETRY_US.schema(),
+        setting::SERVICE_HEARTBEAT_US.schema(),
+        setting::SERVICE_ELECTION_US.schema(),
     ]
 }

@@ -18,7 +18,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[SettingConstraint {
     description: strings::TIMING,
     holds: |settings| {
-        settings.number(setting::DETECT_US) > settings.number(setting::BEAT_US) + settings.round_trip_us()
+        settings.read(setting::DETECT_US) > settings.read(setting::BEAT_US) + settings.round_trip_us()
     },
 }];
 
@@ -27,8 +27,8 @@ impl LabAssumptions for FailoverModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let phases =
             [setting::DETECT_US, setting::DETECT_US, setting::DECIDE_US, setting::START_US, setting::TTL_US];
-        let failover_us: u64 = phases.into_iter().map(|phase| settings.number(phase)).sum();
-        (failover_us + settings.number(setting::CLIENT_RETRY_US) * 5)
+        let failover_us: u64 = phases.into_iter().map(|phase| settings.read(phase)).sum();
+        (failover_us + settings.read(setting::CLIENT_RETRY_US) * 5)
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 

@@ -2,12 +2,12 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::{SettingOverrides as Pairs, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::{SettingKey, Settings, engine};
+use faultscope_framework::lab::schema::{Preset, SettingKey, Settings, engine};
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
@@ -19,6 +19,8 @@ use super::strings::setting as lab_setting;
 use super::{ASYNC, Step, WITH_WITNESS, World};
 
 mod strings {
+    use faultscope_protocol::failover::Params;
+
     include!(concat!(env!("OUT_DIR"), "/failover/experiments.rs"));
 }
 
@@ -29,10 +31,6 @@ fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
         statistic: Statistic::Mean,
         reference: Some(ReferenceValue { value, source: strings::FORMULA }),
     }]
-}
-
-fn to_overrides(pairs: &[(&'static str, &str)]) -> Pairs {
-    pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
 }
 
 /// Returns a time within the span, spread evenly even over a small number of seeds.
@@ -53,14 +51,14 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
         50,
         || {
             vec![
-                setting::DETECT_US.micros(500_000).within(50_000..=5_000_000),
-                setting::DECIDE_US.micros(200_000).within(1_000..=10_000_000),
-                setting::START_US.micros(300_000).within(1_000..=10_000_000),
-                setting::TTL_US.micros(1_000_000).within(1_000..=10_000_000),
+                setting::DETECT_US.schema(),
+                setting::DECIDE_US.schema(),
+                setting::START_US.schema(),
+                setting::TTL_US.schema(),
             ]
         },
         |settings: &Settings| {
-            let phases_us = PHASE_SETTINGS.map(|key| settings.number(key));
+            let phases_us = PHASE_SETTINGS.map(|key| settings.read(key));
             let [detect, decide, start, ttl] = phases_us.map(|duration| duration as f64);
             let [latency, heartbeat, retry] = [LATENCY_US, HEARTBEAT_US, RETRY_US].map(|us| us as f64);
             // The detection timer starts when the last heartbeat arrives, one latency after it was sent.
@@ -97,17 +95,16 @@ const RETRY_US: u64 = 10_000;
 
 /// Crashes site 1 and returns the duration of phase `phase`, or of the whole outage if it is 4.
 fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> TrialSample {
-    let mut overrides = to_overrides(&[
-        (lab_setting::CLIENTS.key, "1"),
-        (engine::LATENCY_US.key, &format!("{LATENCY_US}-{LATENCY_US}")),
-        (engine::DISK_US.key, "0-0"),
-        (lab_setting::THINK_US.key, "10000-10000"),
-        (lab_setting::BEAT_US.key, &HEARTBEAT_US.to_string()),
-        (lab_setting::CLIENT_RETRY_US.key, &RETRY_US.to_string()),
-    ]);
-    overrides.extend(
-        PHASE_SETTINGS.iter().map(|setting| setting.key).zip(phases_us.map(|duration| duration.to_string())),
-    );
+    let mut overrides = vec![
+        lab_setting::CLIENTS.preset(1),
+        engine::LATENCY_US.preset((LATENCY_US, LATENCY_US)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::THINK_US.preset((10_000, 10_000)),
+        lab_setting::BEAT_US.preset(HEARTBEAT_US),
+        lab_setting::CLIENT_RETRY_US.preset(RETRY_US),
+    ];
+    let phases = [lab_setting::DETECT_US, lab_setting::DECIDE_US, lab_setting::START_US, lab_setting::TTL_US];
+    overrides.extend(phases.into_iter().zip(phases_us).map(|(phase, us)| phase.preset(us)));
     // Vary both the age of the cached address and the phase of the heartbeats.
     let crash_us = spread_time_us(seed, SECOND_US, phases_us[3] + HEARTBEAT_US);
     let crash = Action::Zone { zone: 0, node_action: NodeAction::Crash };
@@ -139,7 +136,7 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> TrialSample {
 /// Returns a run with a one-way latency of `site_latency_us` between the sites. Other links are unchanged.
 fn run_with_site_latency(
     variant: &VariantRow<FailoverModel>,
-    overrides: &[(&'static str, String)],
+    overrides: &[Preset],
     site_latency_us: u64,
     seed: u64,
 ) -> Run {
@@ -176,13 +173,13 @@ pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new,
 const WRITE_PERIOD_US: u64 = 20_000;
 
 fn unreplicated_writes(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> TrialSample {
-    let overrides = to_overrides(&[
-        (lab_setting::CLIENTS.key, "3"),
-        (engine::LATENCY_US.key, "1000-1000"),
-        (engine::DISK_US.key, "0-0"),
-        (lab_setting::THINK_US.key, "18000-18000"),
-        (lab_setting::TTL_US.key, "10000000"),
-    ]);
+    let overrides = [
+        lab_setting::CLIENTS.preset(3),
+        engine::LATENCY_US.preset((1_000, 1_000)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::THINK_US.preset((18_000, 18_000)),
+        lab_setting::TTL_US.preset(10_000_000),
+    ];
     let mut run = run_with_site_latency(variant, &overrides, site_latency_us, seed);
     let mut acknowledged: VecSet<Write> = VecSet::default();
     run.play_with_observer(spread_time_us(seed, 2 * SECOND_US, SECOND_US), u64::MAX, |_, step| {
@@ -216,12 +213,12 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
 });
 
 fn write_latency(variant: &VariantRow<FailoverModel>, site_latency_us: u64, seed: u64) -> TrialSample {
-    let overrides = to_overrides(&[
-        (lab_setting::CLIENTS.key, "1"),
-        (engine::LATENCY_US.key, "1000-1000"),
-        (engine::DISK_US.key, "0-0"),
-        (lab_setting::TTL_US.key, "10000000"),
-    ]);
+    let overrides = [
+        lab_setting::CLIENTS.preset(1),
+        engine::LATENCY_US.preset((1_000, 1_000)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::TTL_US.preset(10_000_000),
+    ];
     let (mut sum_us, mut count) = (0, 0);
     run_with_site_latency(variant, &overrides, site_latency_us, seed).play_with_observer(
         3 * SECOND_US,

@@ -14,9 +14,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::failover::Failover;
+use faultscope_framework::without;
+use faultscope_protocol::failover::{Failover, FailoverTrigger, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -47,33 +47,26 @@ const SPLIT_BRAIN_RUN: &str = "failover:two-sites;r1;s1;clients=2;operations=0;l
 
 /// Automatic failover arbitrated by the witness.
 static WITH_WITNESS: VariantRow<FailoverModel> =
-    VariantRow { info: &variant::WITNESS.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: FailoverModel };
+    variant::WITNESS.correct(ASSUMPTIONS, CLAIMS).row(FailoverModel);
 
 /// Asynchronous replication: the active site acknowledges before the standby has the write.
-static ASYNC: VariantRow<FailoverModel> = VariantRow {
-    info: &variant::ACTIVE_PASSIVE_ASYNC.naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: &[(DISABLED_RULES_KEY, "both-sites")],
-    model: FailoverModel,
-};
+static ASYNC: VariantRow<FailoverModel> = variant::ACTIVE_PASSIVE_ASYNC
+    .naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"])
+    .row(FailoverModel)
+    .preset(&[without![Rule::BothSites]]);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &WITH_WITNESS,
-    &VariantRow {
-        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::DECIDER.key, setting::Decider::Person.id())],
-        model: FailoverModel,
-    },
+    &variant::SYNC
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(FailoverModel)
+        .preset(&[setting::DECIDER.preset(FailoverTrigger::Person)]),
     &ASYNC,
-    &VariantRow {
-        info: &variant::TWO_SITES.naive(
-            SPLIT_BRAIN_RUN,
-            ASSUMPTIONS,
-            &["one-active", "acknowledged-survive"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "ask-witness")],
-        model: FailoverModel,
-    },
+    &variant::TWO_SITES
+        .naive(SPLIT_BRAIN_RUN, ASSUMPTIONS, &["one-active", "acknowledged-survive"])
+        .row(FailoverModel)
+        .preset(&[without![Rule::AskWitness]]),
 ];
 
 const CLAIMS: &[&str] = &["acknowledged-survive", "one-active", "in-sync"];

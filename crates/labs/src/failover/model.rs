@@ -10,9 +10,7 @@ use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
 };
-use faultscope_protocol::failover::{
-    Command, Failover, FailoverTrigger, Params, Reply, Rule, SITE, SITES, WITNESS,
-};
+use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::strings::{self, command, command_name, setting};
@@ -43,18 +41,17 @@ impl LabModel for FailoverModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::DECIDER.choice(),
-            setting::CLIENTS.number(0..=3, 2),
-            setting::OPERATIONS.number(0..=1_000_000, 1_000_000),
-            setting::THINK_US.range((20_000, 60_000)),
-            setting::BEAT_US.micros(defaults.heartbeat_us),
-            setting::DETECT_US.micros(defaults.detect_us),
-            setting::DECIDE_US.micros(defaults.decide_us),
-            setting::START_US.micros(defaults.start_us),
-            setting::TTL_US.micros(defaults.ttl_us),
-            setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
+            setting::DECIDER.schema(),
+            setting::CLIENTS.schema(),
+            setting::OPERATIONS.schema(),
+            setting::THINK_US.schema(),
+            setting::BEAT_US.schema(),
+            setting::DETECT_US.schema(),
+            setting::DECIDE_US.schema(),
+            setting::START_US.schema(),
+            setting::TTL_US.schema(),
+            setting::CLIENT_RETRY_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
@@ -68,12 +65,12 @@ impl LabModel for FailoverModel {
             workload: Some(settings.workload(
                 20_000..60_000,
                 setting::THINK_US,
-                settings.number(setting::OPERATIONS),
+                settings.read(setting::OPERATIONS),
                 next_command,
             )),
             parse_command,
         };
-        let clients = settings.number(setting::CLIENTS) as u16;
+        let clients = settings.read(setting::CLIENTS);
         let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
         for node in &mut cluster.nodes {
             node.zone = SITES.iter().position(|site| *site == node.id).unwrap_or(SITES.len()) as u16;
@@ -111,16 +108,12 @@ impl LabModel for FailoverModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        decider: if settings.choice(setting::DECIDER) == setting::Decider::Person {
-            FailoverTrigger::Person
-        } else {
-            FailoverTrigger::Machine
-        },
-        heartbeat_us: settings.number(setting::BEAT_US),
-        detect_us: settings.number(setting::DETECT_US),
-        decide_us: settings.number(setting::DECIDE_US),
-        start_us: settings.number(setting::START_US),
-        ttl_us: settings.number(setting::TTL_US),
-        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
+        decider: settings.read(setting::DECIDER),
+        heartbeat_us: settings.read(setting::BEAT_US),
+        detect_us: settings.read(setting::DETECT_US),
+        decide_us: settings.read(setting::DECIDE_US),
+        start_us: settings.read(setting::START_US),
+        ttl_us: settings.read(setting::TTL_US),
+        client_retry_us: settings.read(setting::CLIENT_RETRY_US),
     }
 }

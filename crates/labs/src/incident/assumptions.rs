@@ -19,23 +19,23 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TWO_SHOPS,
-        holds: |settings| settings.number(setting::REDUNDANCY) > 1,
+        holds: |settings| settings.read(setting::REDUNDANCY) > 1,
     },
     SettingConstraint {
         description: strings::TWO_STOCKS,
-        holds: |settings| settings.number(setting::STOCKS) > 1,
+        holds: |settings| settings.read(setting::STOCKS) > 1,
     },
     SettingConstraint {
         description: strings::LONG_CALL_TIMEOUT,
-        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+        holds: |settings| settings.read(setting::CALL_US) > 2 * settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CHECK_TIMEOUT,
-        holds: |settings| settings.number(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
+        holds: |settings| settings.read(setting::CHECK_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CHECK_INTERVAL,
-        holds: |settings| settings.number(setting::CHECK_US) > settings.number(setting::CHECK_TIMEOUT_US),
+        holds: |settings| settings.read(setting::CHECK_US) > settings.read(setting::CHECK_TIMEOUT_US),
     },
 ];
 
@@ -61,7 +61,7 @@ impl LabAssumptions for IncidentModel {
             CommandConstraint {
                 command: command_name::HANG,
                 description: strings::HANGS_ARE_HANDLED,
-                holds: |settings, _| settings.choice(setting::HEALER) == setting::Healer::Controller,
+                holds: |settings, _| settings.read(setting::HEALER) == setting::Healer::Controller,
             },
             CommandConstraint {
                 command: command_name::HANG,
@@ -80,14 +80,15 @@ impl LabAssumptions for IncidentModel {
 /// Returns whether a hung replica fails a request in every check interval. It still answers probes, and one check
 /// without a failed request resets the count towards an alert.
 fn has_steady_traffic(settings: &Settings) -> bool {
-    let (shops, stocks) = (settings.number(setting::REDUNDANCY), settings.number(setting::STOCKS));
-    let (min_think_us, max_think_us) = settings.range(setting::THINK_US);
+    let (shops, stocks) =
+        (u64::from(settings.read(setting::REDUNDANCY)), u64::from(settings.read(setting::STOCKS)));
+    let (min_think_us, max_think_us) = settings.read(setting::THINK_US);
     let request_us = min_think_us.midpoint(max_think_us) + 2 * settings.round_trip_us();
     // The balancer gives each stock one turn per shop, and waits two call timeouts for a shop.
-    let call_us = settings.number(setting::CALL_US);
+    let call_us = settings.read(setting::CALL_US);
     let stock_gap_us = ((stocks - 1) * shops + 1) * request_us + call_us;
     let shop_gap_us = shops * request_us + 2 * call_us;
-    settings.number(setting::CLIENTS) > 0
-        && settings.number(setting::REQUESTS) == MAX_REQUESTS
-        && stock_gap_us.max(shop_gap_us) <= settings.number(setting::CHECK_US)
+    settings.read(setting::CLIENTS) > 0
+        && settings.read(setting::REQUESTS) == MAX_REQUESTS
+        && stock_gap_us.max(shop_gap_us) <= settings.read(setting::CHECK_US)
 }

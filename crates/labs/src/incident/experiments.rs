@@ -1,12 +1,13 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
-use faultscope_protocol::incident::{Note, Params, Reply, Service};
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::without;
+use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
 use strings::{experiment, setting};
 
@@ -14,6 +15,8 @@ use super::strings::setting as lab_setting;
 use super::{COMPLETE, Step};
 
 mod strings {
+    use faultscope_protocol::incident::Params;
+
     include!(concat!(env!("OUT_DIR"), "/incident/experiments.rs"));
 }
 
@@ -26,10 +29,6 @@ fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
     }]
 }
 
-fn to_overrides(pairs: &[(&'static str, &str)]) -> SettingOverrides {
-    pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
-}
-
 const fn at(at_us: u64, action: Action) -> ScheduledAction {
     ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
 }
@@ -37,9 +36,9 @@ const fn at(at_us: u64, action: Action) -> ScheduledAction {
 /// Measures the fraction of successful requests while hosts fail and recover, independently or together.
 pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.build(
     150,
-    || vec![setting::UP.number(50..=99, 90)],
+    || vec![setting::UP.schema()],
     |settings: &Settings| {
-        let uptime_percent = settings.number(setting::UP);
+        let uptime_percent = settings.read(setting::UP);
         let down = 1.0 - uptime_percent as f64 / 100.0;
         let series = |name: String, replicas: u32, is_correlated: bool| TrialSeries {
             name,
@@ -59,18 +58,18 @@ const PROBE_INTERVAL_US: u64 = SECOND_US;
 
 fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlated: bool) -> TrialSample {
     // Disable automatic remediation so that hosts recover only on schedule, and make start-up negligible.
-    let overrides = to_overrides(&[
-        (lab_setting::REDUNDANCY.key, &replicas.to_string()),
-        (lab_setting::STOCKS.key, "1"),
-        (lab_setting::REQUESTS.key, "0"),
-        (engine::LATENCY_US.key, "100-100"),
-        (engine::DISK_US.key, "0-0"),
-        (lab_setting::CALL_US.key, "10000"),
-        (lab_setting::START_US.key, "1000"),
-        (lab_setting::CHECK_US.key, &(10 * SECOND_US).to_string()),
-        (lab_setting::HEALER.key, lab_setting::Healer::Person.id()),
-        (DISABLED_RULES_KEY, if is_correlated { "spread" } else { "none" }),
-    ]);
+    let overrides = [
+        lab_setting::REDUNDANCY.preset(replicas),
+        lab_setting::STOCKS.preset(1),
+        lab_setting::REQUESTS.preset(0),
+        engine::LATENCY_US.preset((100, 100)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::CALL_US.preset(10_000),
+        lab_setting::START_US.preset(1_000),
+        lab_setting::CHECK_US.preset(10 * SECOND_US),
+        lab_setting::HEALER.preset(lab_setting::Healer::Person),
+        if is_correlated { without![Rule::Spread] } else { without![] },
+    ];
     let failure_domains: Vec<(Action, Action)> = if is_correlated {
         vec![(
             Action::Zone { zone: 0, node_action: NodeAction::Restart },
@@ -117,16 +116,13 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
 pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
     .build(
         50,
-        || {
-            vec![
-                setting::CHECK_US.micros(200_000).within(100_000..=10_000_000),
-                setting::HOLD.number(2..=20, 3),
-                setting::START_US.micros(400_000).within(1_000..=10_000_000),
-            ]
-        },
+        || vec![setting::CHECK_US.schema(), setting::HOLD.schema(), setting::START_US.schema()],
         |settings: &Settings| {
-            let [check, hold, start] =
-                [setting::CHECK_US, setting::HOLD, setting::START_US].map(|key| settings.number(key));
+            let [check, hold, start] = [
+                settings.read(setting::CHECK_US),
+                settings.read(setting::HOLD).into(),
+                settings.read(setting::START_US),
+            ];
             // A new replica is seen at the first check after it starts, and must then pass `hold` checks in
             // total.
             let confirmed_us = (start + CHECK_TIMEOUT_US).div_ceil(check) * check + (hold - 1) * check;
@@ -151,13 +147,13 @@ const CHECK_TIMEOUT_US: u64 = 60_000;
 
 /// Crashes a shop host and returns the duration of stage `stage_index`, or of the whole incident if it is 4.
 fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usize) -> TrialSample {
-    let overrides = to_overrides(&[
-        (lab_setting::CHECK_US.key, &check_us.to_string()),
-        (lab_setting::HOLD.key, &hold.to_string()),
-        (lab_setting::START_US.key, &start_us.to_string()),
-        (engine::LATENCY_US.key, "1000-1000"),
-        (engine::DISK_US.key, "0-0"),
-    ]);
+    let overrides = [
+        lab_setting::CHECK_US.preset(check_us),
+        lab_setting::HOLD.preset(hold as u32),
+        lab_setting::START_US.preset(start_us),
+        engine::LATENCY_US.preset((1_000, 1_000)),
+        engine::DISK_US.preset((0, 0)),
+    ];
     // Spread the crash evenly over the check interval, even with few seeds.
     let crash_us = 5 * check_us + seed % 1_000 * 618 % 1_000 * check_us / 1_000;
     let crash = Action::Crash { node: NodeId::server(3), keep: 0 };

@@ -15,9 +15,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::incident::IncidentNode;
+use faultscope_framework::without;
+use faultscope_protocol::incident::{IncidentNode, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -46,20 +46,17 @@ const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
 const WRONG_BLAME_RUN: &str = "incident:blames-the-victim;r1;s1;@1000000do.n4.hang";
 
 /// The variant with redundancy and all rules enabled.
-static COMPLETE: VariantRow<IncidentModel> =
-    VariantRow { info: &variant::WHOLE.correct(ASSUMPTIONS, CLAIMS), preset: &[], model: IncidentModel };
+static COMPLETE: VariantRow<IncidentModel> = variant::WHOLE.correct(ASSUMPTIONS, CLAIMS).row(IncidentModel);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &COMPLETE,
-    &VariantRow {
-        info: &variant::NO_REDUNDANCY.naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"]),
-        preset: &[(setting::REDUNDANCY.key, "1"), (setting::STOCKS.key, "1")],
-        model: IncidentModel,
-    },
-    &VariantRow {
-        info: &variant::BLAMES_THE_VICTIM.naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"]),
-        preset: &[(DISABLED_RULES_KEY, "follow-traces")],
-        model: IncidentModel,
-    },
+    &variant::NO_REDUNDANCY
+        .naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"])
+        .row(IncidentModel)
+        .preset(&[setting::REDUNDANCY.preset(1), setting::STOCKS.preset(1)]),
+    &variant::BLAMES_THE_VICTIM
+        .naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"])
+        .row(IncidentModel)
+        .preset(&[without![Rule::FollowTraces]]),
 ];

@@ -86,20 +86,19 @@ impl LabModel for IncidentModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::REDUNDANCY.number(1..=3, defaults.shops.into()),
-            setting::STOCKS.number(1..=3, defaults.stocks.into()),
-            setting::HEALER.choice(),
-            setting::CLIENTS.number(0..=3, 1),
-            setting::REQUESTS.number(0..=MAX_REQUESTS, MAX_REQUESTS),
-            setting::THINK_US.range((20_000, 40_000)),
-            setting::CHECK_US.micros(defaults.check_us),
-            setting::CHECK_TIMEOUT_US.micros(defaults.check_timeout_us),
-            setting::HOLD.number(1..=20, defaults.hold.into()),
-            setting::START_US.micros(defaults.start_us),
-            setting::BACKOFF_US.micros(defaults.backoff_us),
-            setting::CALL_US.micros(defaults.call_us),
+            setting::REDUNDANCY.schema(),
+            setting::STOCKS.schema(),
+            setting::HEALER.schema(),
+            setting::CLIENTS.schema(),
+            setting::REQUESTS.schema(),
+            setting::THINK_US.schema(),
+            setting::CHECK_US.schema(),
+            setting::CHECK_TIMEOUT_US.schema(),
+            setting::HOLD.schema(),
+            setting::START_US.schema(),
+            setting::BACKOFF_US.schema(),
+            setting::CALL_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (0, 1_000)));
@@ -109,13 +108,13 @@ impl LabModel for IncidentModel {
     /// Gives each machine its own zone, the console another, and all remaining nodes a shared one.
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<IncidentNode> {
         let params = params(settings);
-        let (console, clients) = (params.console, settings.number(setting::CLIENTS) as u16);
+        let (console, clients) = (params.console, settings.read(setting::CLIENTS));
         let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..25_000,
                 setting::THINK_US,
-                settings.number(setting::REQUESTS),
+                settings.read(setting::REQUESTS),
                 next_command,
             )),
             parse_command,
@@ -150,17 +149,17 @@ impl LabModel for IncidentModel {
 }
 
 fn params(settings: &Settings) -> Params {
-    let is_manual = settings.choice(setting::HEALER) == setting::Healer::Person;
+    let is_manual = settings.read(setting::HEALER) == setting::Healer::Person;
     Params {
         without: settings.disabled_rule_mask(),
-        console: is_manual.then(|| NodeId::client(settings.number(setting::CLIENTS) as u16 + 1)),
-        shops: settings.number(setting::REDUNDANCY) as u32,
-        stocks: settings.number(setting::STOCKS) as u32,
-        check_us: settings.number(setting::CHECK_US),
-        check_timeout_us: settings.number(setting::CHECK_TIMEOUT_US),
-        hold: settings.number(setting::HOLD) as u32,
-        start_us: settings.number(setting::START_US),
-        backoff_us: settings.number(setting::BACKOFF_US),
-        call_us: settings.number(setting::CALL_US),
+        console: is_manual.then(|| NodeId::client(settings.read(setting::CLIENTS) + 1)),
+        shops: settings.read(setting::REDUNDANCY),
+        stocks: settings.read(setting::STOCKS),
+        check_us: settings.read(setting::CHECK_US),
+        check_timeout_us: settings.read(setting::CHECK_TIMEOUT_US),
+        hold: settings.read(setting::HOLD),
+        start_us: settings.read(setting::START_US),
+        backoff_us: settings.read(setting::BACKOFF_US),
+        call_us: settings.read(setting::CALL_US),
     }
 }

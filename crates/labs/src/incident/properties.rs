@@ -12,7 +12,7 @@ use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let replicas = settings.number(setting::REDUNDANCY) + settings.number(setting::STOCKS);
+    let replicas = u64::from(settings.read(setting::REDUNDANCY) + settings.read(setting::STOCKS));
     let tracker = FaultModelTracker {
         quiet_us: settle_us(settings),
         replicas: replicas as usize,
@@ -51,8 +51,8 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the time needed to detect and locate a fault, restart the replica and then move it.
 pub(super) fn settle_us(settings: &Settings) -> u64 {
-    let checks_us = (4 * settings.number(setting::HOLD) + 4) * settings.number(setting::CHECK_US);
-    (checks_us + 3 * settings.number(setting::START_US)).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+    let checks_us = (4 * u64::from(settings.read(setting::HOLD)) + 4) * settings.read(setting::CHECK_US);
+    (checks_us + 3 * settings.read(setting::START_US)).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of the last disturbance and of whether it fits the fault model: one host failing after a quiet

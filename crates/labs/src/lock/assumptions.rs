@@ -4,7 +4,7 @@ use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
 use faultscope_protocol::coordination;
-use faultscope_protocol::lock::Variant as LockKind;
+use faultscope_protocol::lock::{Fsync, Variant as LockKind};
 use faultscope_sim::FaultKind;
 
 use super::model::LockModel;
@@ -52,17 +52,16 @@ pub(super) const SERVICE_ASSUMPTIONS: Assumptions = Assumptions {
 const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::GRANTS_ARE_FLUSHED,
-        holds: |settings| settings.choice(setting::FSYNC) == setting::Fsync::Always,
+        holds: |settings| settings.read(setting::FSYNC) == Fsync::Always,
     },
     SettingConstraint {
         description: strings::READS_CARRY_TOKEN,
-        holds: |settings| settings.choice(setting::FENCING) != setting::Fencing::Writes,
+        holds: |settings| settings.read(setting::FENCES_READS),
     },
     SettingConstraint {
         description: strings::LONG_LEASE,
         holds: |settings| {
-            settings.number(setting::TTL_US)
-                > settings.number(setting::WORK_US) + 3 * settings.round_trip_us()
+            settings.read(setting::TTL_US) > settings.read(setting::WORK_US) + 3 * settings.round_trip_us()
         },
     },
 ];
@@ -70,15 +69,14 @@ const FENCED_CONSTRAINTS: &[SettingConstraint] = &[
 const FREQUENT_PINGS: SettingConstraint = SettingConstraint {
     description: strings::FREQUENT_PINGS,
     holds: |settings| {
-        let minimum_us = settings.optional_number(setting::SESSION_LEAST_US).unwrap_or(0);
-        settings.number(setting::SESSION_TIMEOUT_US).max(minimum_us)
-            > settings.number(setting::PING_US) + 2 * settings.round_trip_us()
+        settings.read(setting::SESSION_TIMEOUT_US).max(settings.read(setting::SESSION_LEAST_US))
+            > settings.read(setting::PING_US) + 2 * settings.round_trip_us()
     },
 };
 const FAST_SERVICE: SettingConstraint = SettingConstraint {
     description: strings::FAST_SERVICE,
     holds: |settings| {
-        let service = coordination::Params::default();
+        let service = coordination::Params::DEFAULT;
         service.election_timeout_us.0 > service.heartbeat_us + settings.round_trip_us()
     },
 };
@@ -87,8 +85,8 @@ const FAST_SERVICE: SettingConstraint = SettingConstraint {
 const VARYING_LATENCY: SettingConstraint = SettingConstraint {
     description: strings::VARYING_LATENCY,
     holds: |settings| {
-        settings.number(setting::CLIENTS) == 1
-            || settings.range(engine::LATENCY_US).0 + 1 < settings.range(engine::LATENCY_US).1
+        settings.read(setting::CLIENTS) == 1
+            || settings.read(engine::LATENCY_US).0 + 1 < settings.read(engine::LATENCY_US).1
     },
 };
 
@@ -114,7 +112,7 @@ impl LabAssumptions for LockModel {
             &[CommandConstraint {
                 command: command_name::PROMOTE,
                 description: strings::NO_PROMOTION,
-                holds: |settings, _| settings.number(setting::REPLICAS) == 0,
+                holds: |settings, _| settings.read(setting::REPLICAS) == 0,
             }]
         } else {
             &[]

@@ -1,7 +1,7 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -72,10 +72,6 @@ fn command_action(node: NodeId, command: &str) -> Action {
     Action::Command { node, tokens: vec![command.to_owned()] }
 }
 
-fn product_settings(product: ProductPreset) -> SettingOverrides {
-    product.settings().map(|(key, value)| (key, value.to_owned())).collect()
-}
-
 /// Measures the time for a crashed holder's lock to pass to another client.
 pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec::new, session_series);
 
@@ -124,7 +120,7 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Tri
     if leader_crashes {
         actions.push(at(crash_us + LEADER_CRASH_DELAY_US, crash(leader)));
     }
-    let mut run = trial_run(&ZNODE, &product_settings(product), seed, actions);
+    let mut run = trial_run(&ZNODE, &product.overrides(), seed, actions);
     let mut acquired_us = None;
     while acquired_us.is_none() {
         let steps_run = run.play_with_observer(crash_us + TRIAL_TIMEOUT_US, 64, |_, step| {
@@ -172,7 +168,7 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> TrialSample {
         at(2 * SECOND_US, command_action(replica, "promote")),
         at(2 * SECOND_US, command_action(second, "increment")),
     ];
-    let mut run = trial_run(&TTL, &product_settings(REDIS), seed, actions);
+    let mut run = trial_run(&TTL, &REDIS.overrides(), seed, actions);
     run.play_until(4 * SECOND_US, u64::MAX);
     let clients = World::from(&run.head().world).clients().filter_map(Node::machine);
     let holds = |machine: &&Lock| matches!(machine, Lock::Client(client) if client.holding.is_some());

@@ -13,9 +13,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::lock::{Lock, Variant as LockKind};
+use faultscope_framework::without;
+use faultscope_protocol::lock::{Fsync, Lock, Rule, Variant as LockKind};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, FENCED_ASSUMPTIONS, REDLOCK_ASSUMPTIONS, SERVICE_ASSUMPTIONS};
@@ -61,69 +61,48 @@ const STALE: &str = "no-stale-write";
 const TOKENS: &str = "tokens-rise";
 const GRANTED: &str = "lock-granted";
 
-static ZNODE: VariantRow<LockModel> = VariantRow {
-    info: &variant::ZNODE.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED]),
-    preset: &[],
-    model: LockModel { protocol: LockKind::Znode },
-};
+static ZNODE: VariantRow<LockModel> = variant::ZNODE
+    .correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED])
+    .row(LockModel { protocol: LockKind::Znode });
 
-static TTL: VariantRow<LockModel> = VariantRow {
-    info: &variant::TTL.naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE]),
-    preset: &[(DISABLED_RULES_KEY, "fence")],
-    model: LockModel { protocol: LockKind::Store },
-};
+static TTL: VariantRow<LockModel> = variant::TTL
+    .naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE])
+    .row(LockModel { protocol: LockKind::Store })
+    .preset(&[without![Rule::Fence]]);
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
-    &VariantRow {
-        info: &variant::TTL_FENCED.correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
-        preset: &[],
-        model: LockModel { protocol: LockKind::Store },
-    },
+    &variant::TTL_FENCED
+        .correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED])
+        .row(LockModel { protocol: LockKind::Store }),
     &ZNODE,
-    &VariantRow {
-        info: &variant::CHUBBY.correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED]),
-        preset: &[],
-        model: LockModel { protocol: LockKind::Chubby },
-    },
+    &variant::CHUBBY
+        .correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED])
+        .row(LockModel { protocol: LockKind::Chubby })
+        .preset(&[setting::SERVERS.preset(5)]),
     &TTL,
-    &VariantRow {
-        info: &variant::TTL_PLAIN_DEL.naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE]),
-        preset: &[(DISABLED_RULES_KEY, "release+fence")],
-        model: LockModel { protocol: LockKind::Store },
-    },
-    &VariantRow {
-        info: &variant::REDLOCK.naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE]),
-        preset: &[(setting::FSYNC.key, setting::Fsync::Everysec.id())],
-        model: LockModel { protocol: LockKind::Redlock },
-    },
-    &VariantRow {
-        info: &variant::ZNODE_PERSISTENT.naive(
-            ORPHANED_ZNODE_RUN,
-            SERVICE_ASSUMPTIONS,
-            &[GRANTED, EXCLUSIVE],
-        ),
-        preset: &[],
-        model: LockModel { protocol: LockKind::ZnodePersistent },
-    },
-    &VariantRow {
-        info: &variant::SETNX.naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED]),
-        preset: &[(DISABLED_RULES_KEY, "release+expiry+fence")],
-        model: LockModel { protocol: LockKind::Store },
-    },
-    &VariantRow {
-        info: &variant::SETEX_FIRST.naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-        preset: &[],
-        model: LockModel { protocol: LockKind::SetExFirst },
-    },
-    &VariantRow {
-        info: &variant::LOCAL_MUTEX.naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER]),
-        preset: &[],
-        model: LockModel { protocol: LockKind::LocalMutex },
-    },
-    &VariantRow {
-        info: &variant::NONE.naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER]),
-        preset: &[],
-        model: LockModel { protocol: LockKind::None },
-    },
+    &variant::TTL_PLAIN_DEL
+        .naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE])
+        .row(LockModel { protocol: LockKind::Store })
+        .preset(&[without![Rule::Release, Rule::Fence]]),
+    &variant::REDLOCK
+        .naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE])
+        .row(LockModel { protocol: LockKind::Redlock })
+        .preset(&[setting::FSYNC.preset(Fsync::EverySecond)]),
+    &variant::ZNODE_PERSISTENT
+        .naive(ORPHANED_ZNODE_RUN, SERVICE_ASSUMPTIONS, &[GRANTED, EXCLUSIVE])
+        .row(LockModel { protocol: LockKind::ZnodePersistent }),
+    &variant::SETNX
+        .naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED])
+        .row(LockModel { protocol: LockKind::Store })
+        .preset(&[without![Rule::Release, Rule::Expiry, Rule::Fence]]),
+    &variant::SETEX_FIRST
+        .naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER])
+        .row(LockModel { protocol: LockKind::SetExFirst }),
+    &variant::LOCAL_MUTEX
+        .naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER])
+        .row(LockModel { protocol: LockKind::LocalMutex }),
+    &variant::NONE
+        .naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER])
+        .row(LockModel { protocol: LockKind::None }),
 ];

@@ -7,12 +7,11 @@ use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, SettingKey, Settings,
-    disabled_rules_setting, engine_settings,
+    CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{
-    Command, Fsync, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,
+    Command, LOCK_ROOT, Lock, MUTEX, Params, RESOURCE, Rule, SERVICE, STORE, SWITCHABLE_WITH_SERVICE,
     Variant as LockKind,
 };
 use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
@@ -74,14 +73,14 @@ impl LabModel for LockModel {
             workload: Some(settings.workload(
                 2_000..12_000,
                 setting::THINK_US,
-                settings.number(setting::INCREMENTS),
+                settings.read(setting::INCREMENTS),
                 next_command,
             )),
             parse_command,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
-            ..ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+            ..ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
         }
     }
 
@@ -112,44 +111,37 @@ impl LockModel {
     }
 
     pub(super) fn params(&self, settings: &Settings) -> Params {
-        let defaults = Params::default();
         let stores = settings
-            .optional_number(setting::MASTERS)
-            .or(settings.optional_number(setting::REPLICAS).map(|replicas| replicas + 1));
+            .read_offered(setting::MASTERS)
+            .or(settings.read_offered(setting::REPLICAS).map(|replicas| replicas + 1));
         // Keep an unused store in the no-lock variant so that its diagram matches the others.
-        let stores = stores.unwrap_or(u64::from(self.protocol == LockKind::None));
+        let stores = stores.unwrap_or(u16::from(self.protocol == LockKind::None));
         Params {
             variant: self.protocol,
             without: settings.disabled_rule_mask(),
-            stores: stores as u16,
-            machines: settings.optional_number(setting::MACHINES).unwrap_or(0) as u16,
-            ttl_us: settings.optional_number(setting::TTL_US).unwrap_or(defaults.ttl_us),
-            drift_ppm: settings.optional_number(setting::DRIFT_PPM).unwrap_or(defaults.drift_ppm),
-            node_timeout_us: settings
-                .optional_number(setting::NODE_TIMEOUT_US)
-                .unwrap_or(defaults.node_timeout_us),
-            retry_us: settings.number(setting::RETRY_US),
-            backoff_us: settings.range(setting::BACKOFF_US),
-            work_us: settings.number(setting::WORK_US),
-            fences_reads: settings.optional_choice(setting::FENCING) != Some(setting::Fencing::Writes),
-            fsync: if settings.optional_choice(setting::FSYNC) == Some(setting::Fsync::Everysec) {
-                Fsync::EverySecond
-            } else {
-                Fsync::Always
-            },
-            watches_all: settings.optional_choice(setting::WATCHES) == Some(setting::Watches::All),
-            grace_us: settings.optional_number(setting::GRACE_US).unwrap_or(defaults.grace_us),
-            lock_delay_us: settings.optional_number(setting::LOCK_DELAY_US).unwrap_or(defaults.lock_delay_us),
+            stores,
+            machines: settings.read_offered(setting::MACHINES).unwrap_or(0),
+            ttl_us: settings.read(setting::TTL_US),
+            drift_ppm: settings.read(setting::DRIFT_PPM),
+            node_timeout_us: settings.read(setting::NODE_TIMEOUT_US),
+            retry_us: settings.read(setting::RETRY_US),
+            backoff_us: settings.read(setting::BACKOFF_US),
+            work_us: settings.read(setting::WORK_US),
+            fences_reads: settings.read(setting::FENCES_READS),
+            fsync: settings.read(setting::FSYNC),
+            watches_all: settings.read(setting::WATCHES_ALL),
+            grace_us: settings.read(setting::GRACE_US),
+            lock_delay_us: settings.read(setting::LOCK_DELAY_US),
             service: Arc::new(coordination::Params {
                 without: settings.disabled_rule_mask().for_inner(Rule::SWITCHABLE),
                 first: 2,
-                count: settings.optional_number(setting::SERVERS).unwrap_or(0) as u16,
+                count: settings.read_offered(setting::SERVERS).unwrap_or(0),
                 roots: &[LOCK_ROOT],
-                session_timeout_us: settings.optional_number(setting::SESSION_TIMEOUT_US).unwrap_or(0),
-                min_session_timeout_us: settings.optional_number(setting::SESSION_LEAST_US).unwrap_or(0),
-                session_tick_us: settings.optional_number(setting::SESSION_TICK_US).unwrap_or(0),
-                ping_us: settings.optional_number(setting::PING_US).unwrap_or(0),
-                retry_us: settings.number(setting::RETRY_US),
+                session_timeout_us: settings.read(setting::SESSION_TIMEOUT_US),
+                min_session_timeout_us: settings.read(setting::SESSION_LEAST_US),
+                session_tick_us: settings.read(setting::SESSION_TICK_US),
+                ping_us: settings.read(setting::PING_US),
+                retry_us: settings.read(setting::RETRY_US),
                 ..coordination::Params::default()
             }),
         }
@@ -157,62 +149,40 @@ impl LockModel {
 }
 
 fn protocol_settings(protocol: LockKind) -> Vec<Setting> {
-    let defaults = Params::default();
-    let mut settings = vec![
-        setting::CLIENTS.number(1..=10, 3),
-        setting::INCREMENTS.number(0..=1_000_000, 1_000),
-        setting::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
-    ];
-    settings.extend(service_settings(protocol, &defaults));
-    settings.extend([
-        setting::RETRY_US.micros(defaults.retry_us),
-        setting::BACKOFF_US.range(defaults.backoff_us),
-        setting::THINK_US.range((1_000, 10_000)).within(0..=MAX_DURATION_US),
-    ]);
+    let mut settings =
+        vec![setting::CLIENTS.schema(), setting::INCREMENTS.schema(), setting::WORK_US.schema()];
+    settings.extend(service_settings(protocol));
+    settings.extend([setting::RETRY_US.schema(), setting::BACKOFF_US.schema(), setting::THINK_US.schema()]);
     settings
 }
 
 /// Returns the settings specific to a lock implementation.
-fn service_settings(protocol: LockKind, defaults: &Params) -> Vec<Setting> {
-    let micros = |key: SettingKey<u64>, default| key.micros(default);
-    let ttl = micros(setting::TTL_US, defaults.ttl_us);
-    let replicas = setting::REPLICAS.number(0..=4, 0);
-    let fsync = setting::FSYNC.choice();
-    let sessions = |servers| {
-        let defaults = coordination::Params::default();
-        vec![
-            setting::SERVERS.number(1..=7, servers),
-            micros(setting::SESSION_TIMEOUT_US, defaults.session_timeout_us).within(10_000..=MAX_DURATION_US),
-            micros(setting::PING_US, defaults.ping_us),
-        ]
-    };
-    let with = |mut settings: Vec<Setting>, more: &[Setting]| {
-        settings.extend_from_slice(more);
-        settings
+fn service_settings(protocol: LockKind) -> Vec<Setting> {
+    let (ttl, fsync) = (setting::TTL_US.schema(), setting::FSYNC.schema());
+    let replicas = setting::REPLICAS.schema();
+    let sessions = |more: &[Setting]| {
+        let common =
+            [setting::SERVERS.schema(), setting::SESSION_TIMEOUT_US.schema(), setting::PING_US.schema()];
+        [&common, more].concat()
     };
     match protocol {
         LockKind::None => Vec::new(),
-        LockKind::LocalMutex => vec![setting::MACHINES.number(1..=5, 2)],
+        LockKind::LocalMutex => vec![setting::MACHINES.schema()],
         LockKind::SetExFirst => vec![ttl, replicas, fsync],
-        LockKind::Store => vec![ttl, replicas, fsync, setting::FENCING.choice()],
-        LockKind::ZnodePersistent => sessions(3),
-        LockKind::Znode => {
-            let min_timeout = setting::SESSION_LEAST_US.micros(0).within(0..=MAX_DURATION_US);
-            let tick = setting::SESSION_TICK_US.micros(0).within(0..=MAX_DURATION_US);
-            with(sessions(3), &[min_timeout, tick, setting::WATCHES.choice()])
-        }
-        LockKind::Chubby => {
-            let grace = micros(setting::GRACE_US, defaults.grace_us);
-            with(
-                sessions(5),
-                &[grace, setting::LOCK_DELAY_US.micros(defaults.lock_delay_us).within(0..=MAX_DURATION_US)],
-            )
-        }
-        LockKind::Redlock => {
-            let masters = setting::MASTERS.number(1..=9, 5);
-            let timeout = micros(setting::NODE_TIMEOUT_US, defaults.node_timeout_us);
-            let drift = setting::DRIFT_PPM.ppm(0..=500_000, defaults.drift_ppm);
-            vec![masters, ttl, timeout, drift, fsync]
-        }
+        LockKind::Store => vec![ttl, replicas, fsync, setting::FENCES_READS.schema()],
+        LockKind::ZnodePersistent => sessions(&[]),
+        LockKind::Znode => sessions(&[
+            setting::SESSION_LEAST_US.schema(),
+            setting::SESSION_TICK_US.schema(),
+            setting::WATCHES_ALL.schema(),
+        ]),
+        LockKind::Chubby => sessions(&[setting::GRACE_US.schema(), setting::LOCK_DELAY_US.schema()]),
+        LockKind::Redlock => vec![
+            setting::MASTERS.schema(),
+            ttl,
+            setting::NODE_TIMEOUT_US.schema(),
+            setting::DRIFT_PPM.schema(),
+            fsync,
+        ],
     }
 }

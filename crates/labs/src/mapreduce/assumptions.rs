@@ -19,21 +19,17 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
         holds: |settings| {
-            settings.number(setting::DEAD_US)
-                > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+            settings.read(setting::DEAD_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
         },
     },
-    SettingConstraint {
-        description: strings::TWO_RACKS,
-        holds: |settings| settings.number(engine::ZONES) > 1,
-    },
+    SettingConstraint { description: strings::TWO_RACKS, holds: |settings| settings.read(engine::ZONES) > 1 },
     SettingConstraint {
         description: strings::TWO_REPLICAS,
-        holds: |settings| settings.number(setting::REPLICAS) > 1,
+        holds: |settings| settings.read(setting::REPLICAS) > 1,
     },
     SettingConstraint {
         description: strings::UNLIMITED_ATTEMPTS,
-        holds: |settings| settings.number(setting::MAX_FAILURES) == 0,
+        holds: |settings| settings.read(setting::MAX_FAILURES) == 0,
     },
 ];
 

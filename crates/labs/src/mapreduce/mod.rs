@@ -14,9 +14,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, engine};
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::mapreduce::MapReduce;
+use faultscope_framework::without;
+use faultscope_protocol::mapreduce::{MapReduce, OutputDestination, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -57,40 +57,32 @@ const LINES_NOT_WORDS: &str = "mapreduce:lines-not-words;r1;s1";
 
 const CLAIMS: &[&str] = &["sequential", "counted-once", "text-kept", "racks", "copies", "finishes"];
 
-static MAPREDUCE: VariantRow<MapReduceModel> = VariantRow {
-    info: &variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[(engine::ZONES.key, "2")],
-    model: MapReduceModel,
-};
+static MAPREDUCE: VariantRow<MapReduceModel> =
+    variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS).row(MapReduceModel);
 
-static LINEAGE: VariantRow<MapReduceModel> = VariantRow {
-    info: &variant::LINEAGE.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[(engine::ZONES.key, "2"), (setting::OUTPUT.key, setting::Output::Memory.id())],
-    model: MapReduceModel,
-};
+static LINEAGE: VariantRow<MapReduceModel> = variant::LINEAGE
+    .correct(ASSUMPTIONS, CLAIMS)
+    .row(MapReduceModel)
+    .preset(&[setting::OUTPUT.preset(OutputDestination::Memory)]);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &MAPREDUCE,
     &LINEAGE,
-    &VariantRow {
-        info: &variant::KEEP_DEAD_MAPS.naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"]),
-        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "map-again")],
-        model: MapReduceModel,
-    },
-    &VariantRow {
-        info: &variant::NO_ATOMIC_RENAME.naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"]),
-        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "atomic-rename")],
-        model: MapReduceModel,
-    },
-    &VariantRow {
-        info: &variant::ONE_RACK.naive(ONE_RACK, ASSUMPTIONS, &["racks"]),
-        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "two-racks")],
-        model: MapReduceModel,
-    },
-    &VariantRow {
-        info: &variant::LINES_NOT_WORDS.naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"]),
-        preset: &[(engine::ZONES.key, "2"), (DISABLED_RULES_KEY, "flat-map")],
-        model: MapReduceModel,
-    },
+    &variant::KEEP_DEAD_MAPS
+        .naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"])
+        .row(MapReduceModel)
+        .preset(&[without![Rule::MapAgain]]),
+    &variant::NO_ATOMIC_RENAME
+        .naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"])
+        .row(MapReduceModel)
+        .preset(&[without![Rule::AtomicRename]]),
+    &variant::ONE_RACK
+        .naive(ONE_RACK, ASSUMPTIONS, &["racks"])
+        .row(MapReduceModel)
+        .preset(&[without![Rule::TwoRacks]]),
+    &variant::LINES_NOT_WORDS
+        .naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"])
+        .row(MapReduceModel)
+        .preset(&[without![Rule::FlatMap]]),
 ];

@@ -6,11 +6,9 @@ use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabAssumptions, LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{
     CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting, engine,
-    engine_settings,
+    engine_settings, with_presets,
 };
-use faultscope_protocol::mapreduce::{
-    Command, Lines, MASTER, MapReduce, OutputDestination, Params, Rule, WORKER,
-};
+use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Params, Rule, WORKER};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties;
@@ -24,39 +22,32 @@ fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
     ParsedCommand::parse(COMMANDS, args).map(|_| Command::Count)
 }
 
-/// The default input, from a 1908 song by Terry Sullivan.
-const DEFAULT_TEXT: &str =
-    "she sells sea shells\nby the sea shore\nthe shells she sells\nare sea shells for sure";
-/// The word limit for a text embedded in a URL.
-const MAX_WORDS: u64 = 200;
-
 impl LabModel for MapReduceModel {
     type Machine = MapReduce;
 
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::TEXT.free_text(MAX_WORDS, DEFAULT_TEXT),
-            setting::BLOCKS.number(1..=8, 4),
-            setting::WORKERS.number(2..=8, 6),
-            setting::REPLICAS.number(1..=5, 3).at_most(setting::WORKERS),
-            setting::REDUCERS.number(1..=4, 3),
-            setting::OUTPUT.choice(),
-            setting::MAX_FAILURES.number(0..=10, 0),
-            setting::JOBS.number(0..=1_000_000, 1_000_000),
-            setting::PAUSE_US.micros(defaults.pause_us),
-            setting::MAP_US.micros(defaults.map_us),
-            setting::REDUCE_US.micros(defaults.reduce_us),
-            setting::HEARTBEAT_US.micros(defaults.heartbeat_us),
-            setting::DEAD_US.micros(defaults.dead_us),
-            setting::BACKUP_US.micros(defaults.backup_us),
-            setting::RETRY_US.micros(defaults.retry_us),
+            setting::TEXT.schema(),
+            setting::BLOCKS.schema(),
+            setting::WORKERS.schema(),
+            setting::REPLICAS.schema(),
+            setting::REDUCERS.schema(),
+            setting::OUTPUT.schema(),
+            setting::MAX_FAILURES.schema(),
+            setting::JOBS.schema(),
+            setting::PAUSE_US.schema(),
+            setting::MAP_US.schema(),
+            setting::REDUCE_US.schema(),
+            setting::HEARTBEAT_US.schema(),
+            setting::DEAD_US.schema(),
+            setting::BACKUP_US.schema(),
+            setting::RETRY_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
-        settings
+        with_presets(settings, &[engine::ZONES.preset(Params::DEFAULT_RACKS)])
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MapReduce> {
@@ -74,25 +65,21 @@ impl LabModel for MapReduceModel {
 pub(super) fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        text: split_into_blocks(settings.free_text(setting::TEXT), settings.number(setting::BLOCKS) as u16),
-        workers: settings.number(setting::WORKERS) as u16,
-        racks: settings.number(engine::ZONES) as u16,
-        replicas: settings.number(setting::REPLICAS) as u16,
-        reducers: settings.number(setting::REDUCERS) as u16,
-        output: if settings.choice(setting::OUTPUT) == setting::Output::Memory {
-            OutputDestination::Memory
-        } else {
-            OutputDestination::Files
-        },
-        max_failures: settings.number(setting::MAX_FAILURES) as u16,
-        jobs: settings.number(setting::JOBS) as u32,
-        pause_us: settings.number(setting::PAUSE_US),
-        map_us: settings.number(setting::MAP_US),
-        reduce_us: settings.number(setting::REDUCE_US),
-        heartbeat_us: settings.number(setting::HEARTBEAT_US),
-        dead_us: settings.number(setting::DEAD_US),
-        backup_us: settings.number(setting::BACKUP_US),
-        retry_us: settings.number(setting::RETRY_US),
+        text: split_into_blocks(settings.read(setting::TEXT), settings.read(setting::BLOCKS)),
+        workers: settings.read(setting::WORKERS),
+        racks: settings.read(engine::ZONES),
+        replicas: settings.read(setting::REPLICAS),
+        reducers: settings.read(setting::REDUCERS),
+        output: settings.read(setting::OUTPUT),
+        max_failures: settings.read(setting::MAX_FAILURES),
+        jobs: settings.read(setting::JOBS),
+        pause_us: settings.read(setting::PAUSE_US),
+        map_us: settings.read(setting::MAP_US),
+        reduce_us: settings.read(setting::REDUCE_US),
+        heartbeat_us: settings.read(setting::HEARTBEAT_US),
+        dead_us: settings.read(setting::DEAD_US),
+        backup_us: settings.read(setting::BACKUP_US),
+        retry_us: settings.read(setting::RETRY_US),
     }
 }
 

@@ -1,6 +1,8 @@
 //! Localised strings generated from `mapreduce.i18n`.
 
-use faultscope_protocol::mapreduce::{BlockId, Command, Message, Note, Reply, part_name};
+use faultscope_protocol::mapreduce::{
+    BlockId, Command, Message, Note, OutputDestination, Params, Reply, part_name,
+};
 
 include!(concat!(env!("OUT_DIR"), "/mapreduce/mapreduce.rs"));
 

@@ -3,6 +3,7 @@
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_protocol::paxos::Backoff;
 use faultscope_sim::FaultKind;
 
 use super::model::PaxosModel;
@@ -19,15 +20,15 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 /// The timing requirement, needed for liveness but not for safety.
 pub(super) const PHASE_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.number(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
+    holds: |settings| settings.read(setting::PHASE_TIMEOUT_US) > settings.round_trip_us(),
 };
 /// Duelling proposers can pre-empt each other forever (Lamport 2001, section 2.4).
 const RANDOM_BACKOFF: SettingConstraint = SettingConstraint {
     description: strings::RANDOM_BACKOFF,
     holds: |settings| {
-        settings.number(setting::PROPOSERS) == 1
-            || settings.choice(setting::BACKOFF) == setting::Backoff::Random
-                && settings.range(setting::BACKOFF_US).0 < settings.range(setting::BACKOFF_US).1
+        settings.read(setting::PROPOSERS) == 1
+            || settings.read(setting::BACKOFF) == Backoff::Random
+                && settings.read(setting::BACKOFF_US).0 < settings.read(setting::BACKOFF_US).1
     },
 };
 
@@ -35,10 +36,8 @@ impl LabAssumptions for PaxosModel {
     /// Allows twice the progress timeout, because an attempt started before the faults healed may already be
     /// overdue.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let waits_us = settings
-            .number(setting::CLIENT_RETRY_US)
-            .max(settings.number(setting::QUERY_US))
-            .saturating_mul(4);
+        let waits_us =
+            settings.read(setting::CLIENT_RETRY_US).max(settings.read(setting::QUERY_US)).saturating_mul(4);
         properties::progress_timeout_us(settings)
             .saturating_mul(2)
             .max(waits_us)

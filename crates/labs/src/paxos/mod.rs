@@ -14,10 +14,9 @@ mod strings;
 mod tests;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::paxos::Paxos;
+use faultscope_framework::without;
+use faultscope_protocol::paxos::{Paxos, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -52,36 +51,23 @@ const CROSS_BALLOT_COUNT_RUN: &str = "paxos:counts-across-ballots;r1;s1;clients=
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
-    &VariantRow {
-        info: &variant::SINGLE.correct(
+    &variant::SINGLE
+        .correct(
             ASSUMPTIONS,
             &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
-        ),
-        preset: &[],
-        model: PaxosModel,
-    },
+        )
+        .row(PaxosModel),
     &MULTI_PAXOS,
-    &VariantRow {
-        info: &variant::FORGETFUL_ACCEPTOR.naive(
-            FORGETFUL_ACCEPTOR_RUN,
-            ASSUMPTIONS,
-            &["agreement", "promise-kept"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "stable-storage")],
-        model: PaxosModel,
-    },
-    &VariantRow {
-        info: &variant::IGNORES_ACCEPTED.naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"]),
-        preset: &[(DISABLED_RULES_KEY, "phase-2a-bound")],
-        model: PaxosModel,
-    },
-    &VariantRow {
-        info: &variant::COUNTS_ACROSS_BALLOTS.naive(
-            CROSS_BALLOT_COUNT_RUN,
-            ASSUMPTIONS,
-            &["learned-is-chosen"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "chosen")],
-        model: PaxosModel,
-    },
+    &variant::FORGETFUL_ACCEPTOR
+        .naive(FORGETFUL_ACCEPTOR_RUN, ASSUMPTIONS, &["agreement", "promise-kept"])
+        .row(PaxosModel)
+        .preset(&[without![Rule::StableStorage]]),
+    &variant::IGNORES_ACCEPTED
+        .naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"])
+        .row(PaxosModel)
+        .preset(&[without![Rule::Phase2aBound]]),
+    &variant::COUNTS_ACROSS_BALLOTS
+        .naive(CROSS_BALLOT_COUNT_RUN, ASSUMPTIONS, &["learned-is-chosen"])
+        .row(PaxosModel)
+        .preset(&[without![Rule::Chosen]]),
 ];

@@ -10,7 +10,7 @@ use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
-use faultscope_protocol::paxos::{ACCEPTOR, Backoff, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
+use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
 use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
 use super::strings::{self, argument, command, setting};
@@ -65,19 +65,18 @@ impl LabModel for PaxosModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::PROPOSERS.number(1..=MAX_PROPOSERS, 2),
-            setting::ACCEPTORS.number(1..=7, 3),
-            setting::LEARNERS.number(0..=3, 1),
-            setting::CLIENTS.number(0..=3, 2),
-            setting::PROPOSALS.number(0..=MAX_INSTANCE, MAX_INSTANCE),
-            setting::PHASE_TIMEOUT_US.micros(defaults.phase_timeout_us),
-            setting::BACKOFF.choice(),
-            setting::BACKOFF_US.range(defaults.backoff_us),
-            setting::QUERY_US.micros(defaults.query_us),
-            setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
-            setting::THINK_US.range((5_000, 25_000)),
+            setting::PROPOSERS.schema(),
+            setting::ACCEPTORS.schema(),
+            setting::LEARNERS.schema(),
+            setting::CLIENTS.schema(),
+            setting::PROPOSALS.schema(),
+            setting::PHASE_TIMEOUT_US.schema(),
+            setting::BACKOFF.schema(),
+            setting::BACKOFF_US.schema(),
+            setting::QUERY_US.schema(),
+            setting::CLIENT_RETRY_US.schema(),
+            setting::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((5_000, 10_000), (1_000, 2_000)));
@@ -92,12 +91,12 @@ impl LabModel for PaxosModel {
             workload: Some(settings.workload(
                 5_000..15_000,
                 setting::THINK_US,
-                settings.number(setting::PROPOSALS),
+                settings.read(setting::PROPOSALS),
                 next_command,
             )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+        ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
@@ -112,22 +111,13 @@ impl LabModel for PaxosModel {
 fn build_params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        proposers: settings.number(setting::PROPOSERS) as u16,
-        acceptors: settings.number(setting::ACCEPTORS) as u16,
-        learners: settings.number(setting::LEARNERS) as u16,
-        phase_timeout_us: settings.number(setting::PHASE_TIMEOUT_US),
-        backoff: backoff_strategy(settings),
-        backoff_us: settings.range(setting::BACKOFF_US),
-        query_us: settings.number(setting::QUERY_US),
-        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
-    }
-}
-
-/// Returns the backoff strategy selected in `settings`.
-pub(super) fn backoff_strategy(settings: &Settings) -> Backoff {
-    match settings.choice(setting::BACKOFF) {
-        setting::Backoff::None => Backoff::None,
-        setting::Backoff::Symmetric => Backoff::Symmetric,
-        _ => Backoff::Random,
+        proposers: settings.read(setting::PROPOSERS),
+        acceptors: settings.read(setting::ACCEPTORS),
+        learners: settings.read(setting::LEARNERS),
+        phase_timeout_us: settings.read(setting::PHASE_TIMEOUT_US),
+        backoff: settings.read(setting::BACKOFF),
+        backoff_us: settings.read(setting::BACKOFF_US),
+        query_us: settings.read(setting::QUERY_US),
+        client_retry_us: settings.read(setting::CLIENT_RETRY_US),
     }
 }

@@ -33,14 +33,14 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 impl LabAssumptions for ChallengeModel {
     /// Returns the recovery time plus the time that one client needs to visit every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let request_us = settings.range(setting::THINK_US).1 + settings.round_trip_us();
-        RECOVERY_TIME_US + 2 * settings.number(setting::SERVERS) * request_us
+        let request_us = settings.read(setting::THINK_US).1 + settings.round_trip_us();
+        RECOVERY_TIME_US + 2 * u64::from(settings.read(setting::SERVERS)) * request_us
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         &[SettingConstraint {
             description: strings::LONG_TIMEOUT,
-            holds: |settings| settings.number(setting::TIMEOUT_US) >= 8 * settings.round_trip_us(),
+            holds: |settings| settings.read(setting::TIMEOUT_US) >= 8 * settings.round_trip_us(),
         }]
     }
 }

@@ -15,7 +15,6 @@ mod view;
 
 use faultscope_framework::lab::coding_task::CodingTask;
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
@@ -69,16 +68,12 @@ macro_rules! challenge {
             include_str!(concat!("programs/", $id, ".starter.js")),
             include_str!(concat!("programs/", $id, ".solution.js")),
         ]);
-        &VariantRow {
-            info: &variant::$strings.correct(ASSUMPTIONS, &["no-errors", "valid-replies", $($claim),*]),
-            preset: $preset,
-            model: ChallengeModel {
+        &variant::$strings.correct(ASSUMPTIONS, &["no-errors", "valid-replies", $($claim),*]).row(ChallengeModel {
                 challenge: Challenge::$challenge,
                 task: &TASK,
                 commands: COMMANDS,
                 parse_command: |words| parse(Challenge::$challenge, COMMANDS, words),
-            },
-        }
+            }).preset($preset)
     }};
 }
 
@@ -95,14 +90,14 @@ static VARIANTS: &[&dyn Variant] = &[
         claims: ["available", "unique", "responsive"],
         commands: [GENERATE()],
         // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
-        preset: &[(setting::CLIENTS.key, "3"), (setting::THINK_US.key, "10ms-60ms")],
+        preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((10_000, 60_000))],
     ),
     challenge!(
         Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
         "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
         claims: ["available", "integrity", "delivered"],
         commands: [BROADCAST(), READ()],
-        preset: &[(setting::SERVERS.key, "5")],
+        preset: &[setting::SERVERS.preset(5)],
     ),
     challenge!(
         Counter, G_COUNTER, "g-counter", TASK_G_COUNTER, "add {delta} → add_ok\nread → read_ok {value}",
@@ -114,13 +109,13 @@ static VARIANTS: &[&dyn Variant] = &[
         LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",
         claims: ["available", "one-leader", "failover", "agreement"],
         commands: [LEADER()],
-        preset: &[(setting::THINK_US.key, "20ms-80ms")],
+        preset: &[setting::THINK_US.preset((20_000, 80_000))],
     ),
     challenge!(
         KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
         claims: ["linearizable", "progress"],
         commands: [WRITE(KEY, VALUE), READ(KEY), CAS(KEY, EXPECTED, VALUE)],
-        preset: &[(setting::CLIENTS.key, "3"), (setting::THINK_US.key, "40ms-160ms")],
+        preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((40_000, 160_000))],
     ),
 ];

@@ -83,14 +83,14 @@ impl LabModel for ChallengeModel {
 
     fn settings(&self) -> Vec<Setting> {
         let mut settings = vec![
-            setting::CODE.code(),
-            setting::SERVERS.number(1..=9, 3),
-            setting::CLIENTS.number(0..=4, 2),
-            setting::THINK_US.range((100_000, 200_000)).within(1_000..=1_000_000),
-            setting::TIMEOUT_US.micros(1_000_000).within(10_000..=5_000_000),
+            setting::CODE.schema(),
+            setting::SERVERS.schema(),
+            setting::CLIENTS.schema(),
+            setting::THINK_US.schema(),
+            setting::TIMEOUT_US.schema(),
         ];
         if self.converges() {
-            settings.push(setting::UPDATE_WINDOW.number(1..=100, 22));
+            settings.push(setting::UPDATE_WINDOW.schema());
         }
         settings.extend(engine_settings((10_000, 30_000), (1_000, 3_000)));
         settings
@@ -101,24 +101,24 @@ impl LabModel for ChallengeModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
-        let servers = settings.number(setting::SERVERS) as u16;
+        let servers = settings.read(setting::SERVERS);
         let params = Params {
             challenge: self.challenge,
             program: Program::new(&self.task.source(settings)),
             servers,
-            update_window: if self.converges() { settings.number(setting::UPDATE_WINDOW) } else { 0 },
-            timeout_us: settings.number(setting::TIMEOUT_US),
+            update_window: settings.read_offered(setting::UPDATE_WINDOW).unwrap_or(0),
+            timeout_us: settings.read(setting::TIMEOUT_US),
         };
         let workload = Some(settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request));
         let factory = TypedFactory { params: Arc::new(params), workload, parse_command: self.parse_command };
-        ClusterSpec::new(&[(servers, 0)], settings.number(setting::CLIENTS) as u16, factory)
+        ClusterSpec::new(&[(servers, 0)], settings.read(setting::CLIENTS), factory)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
         let mut properties = properties::all(self.challenge);
         // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {
-            property.had_obligation &= settings.number(setting::CLIENTS) > 0;
+            property.had_obligation &= settings.read(setting::CLIENTS) > 0;
         }
         properties
     }

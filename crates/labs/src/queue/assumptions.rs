@@ -3,7 +3,7 @@
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
-use faultscope_protocol::queue::MAX_POLL_RECORDS;
+use faultscope_protocol::queue::{Acks, CommitMode, MAX_POLL_RECORDS};
 use faultscope_sim::FaultKind;
 
 use super::model::QueueModel;
@@ -25,60 +25,51 @@ pub(super) const ONE_CRASH_AT_A_TIME: Assumptions = Assumptions {
 
 const ACKS_ALL: SettingConstraint = SettingConstraint {
     description: strings::ALL_HAVE_IT,
-    holds: |settings| settings.choice(setting::ACKS) == setting::Acks::All,
+    holds: |settings| settings.read(setting::ACKS) == Acks::All,
 };
 const MIN_ISR_TWO: SettingConstraint = SettingConstraint {
     description: strings::TWO_HAVE_IT,
-    holds: |settings| settings.number(setting::MIN_ISR) >= 2,
+    holds: |settings| settings.read(setting::MIN_ISR) >= 2,
 };
 const FLUSH_EACH: SettingConstraint = SettingConstraint {
     description: strings::EACH_IS_FLUSHED,
-    holds: |settings| settings.choice(setting::FLUSH) == setting::Flush::Each,
+    holds: |settings| settings.read(setting::FLUSHES),
 };
-const CLEAN_ELECTION: SettingConstraint = SettingConstraint {
-    description: strings::CLEAN,
-    holds: |settings| settings.choice(setting::UNCLEAN) == setting::Unclean::False,
-};
+const CLEAN_ELECTION: SettingConstraint =
+    SettingConstraint { description: strings::CLEAN, holds: |settings| !settings.read(setting::UNCLEAN) };
 /// Transactions imply idempotence, whatever the `idempotence` setting.
 const IDEMPOTENT: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
-    holds: |settings| {
-        settings.choice(setting::IDEMPOTENCE) == setting::Idempotence::True
-            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::On
-    },
+    holds: |settings| settings.read(setting::IDEMPOTENCE) || settings.read(setting::TRANSACTIONS),
 };
 const FROM_EARLIEST: SettingConstraint = SettingConstraint {
     description: strings::FROM_THE_FIRST,
-    holds: |settings| settings.choice(setting::OFFSET_RESET) == setting::OffsetReset::Earliest,
+    holds: |settings| !settings.read(setting::FROM_LATEST),
 };
 const COMMIT_AFTER_PROCESSING: SettingConstraint = SettingConstraint {
     description: strings::PROCESSED_FIRST,
-    holds: |settings| settings.choice(setting::OFFSET_COMMIT) != setting::OffsetCommit::Before,
+    holds: |settings| settings.read(setting::OFFSET_COMMIT) != CommitMode::Before,
 };
 const READS_COMMITTED: SettingConstraint = SettingConstraint {
     description: strings::READS_COMMITTED,
-    holds: |settings| {
-        settings.choice(setting::ISOLATION) == setting::Isolation::ReadCommitted
-            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::Off
-    },
+    holds: |settings| settings.read(setting::READ_COMMITTED) || !settings.read(setting::TRANSACTIONS),
 };
 
 const TIMELY_POLLS: SettingConstraint = SettingConstraint {
     description: strings::TIMELY_POLLS,
     holds: |settings| {
-        let batch_us = MAX_POLL_RECORDS as u64 * settings.number(setting::WORK_US);
-        settings.number(setting::POLL_INTERVAL_US)
-            > settings.number(setting::FETCH_US)
+        let batch_us = MAX_POLL_RECORDS as u64 * settings.read(setting::WORK_US);
+        settings.read(setting::POLL_INTERVAL_US)
+            > settings.read(setting::FETCH_US)
                 + batch_us
                 + settings.round_trip_us()
-                + settings.range(setting::THINK_US).1
+                + settings.read(setting::THINK_US).1
     },
 };
 const FREQUENT_HEARTBEATS: SettingConstraint = SettingConstraint {
     description: strings::FREQUENT_HEARTBEATS,
     holds: |settings| {
-        settings.number(setting::SESSION_US)
-            > settings.number(setting::HEARTBEAT_US) + settings.round_trip_us()
+        settings.read(setting::SESSION_US) > settings.read(setting::HEARTBEAT_US) + settings.round_trip_us()
     },
 };
 
@@ -127,7 +118,7 @@ impl LabAssumptions for QueueModel {
             setting::TRANSACTION_US,
             setting::POLL_INTERVAL_US,
         ];
-        let longest_us = timeouts.into_iter().map(|key| settings.number(key)).max().unwrap_or(0);
+        let longest_us = timeouts.into_iter().map(|key| settings.read(key)).max().unwrap_or(0);
         longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 
@@ -135,7 +126,7 @@ impl LabAssumptions for QueueModel {
     /// them. KIP-966 tolerates only `min.insync.replicas` − 1 unclean shutdowns before that.
     fn recovery_time_us(&self, correctness: Correctness, settings: &Settings) -> u64 {
         match correctness {
-            Correctness::Correct => 4 * settings.round_trip_us() + settings.number(setting::FLUSH_US),
+            Correctness::Correct => 4 * settings.round_trip_us() + settings.read(setting::FLUSH_US),
             Correctness::Naive { .. } => 0,
         }
     }

@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::schema::{Preset, Setting, Settings};
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
@@ -79,15 +79,13 @@ pub(super) const PRODUCTS: &[ProductPreset] =
 /// Builds a run from a product's variant and settings, with overrides.
 fn run_with(
     product: &ProductPreset,
-    overrides: &[(&'static str, &str)],
+    overrides: &[Preset],
     seed: u64,
     actions: Vec<ScheduledAction>,
 ) -> Option<Run> {
     let id = product.run.split([':', ';']).nth(1)?;
     let variant = VARIANTS.iter().find(|variant| variant.info().id == id)?;
-    let owned = |(key, value): (&'static str, &str)| (key, value.to_owned());
-    let set = product.settings().map(owned).chain(overrides.iter().copied().map(owned));
-    Some(trial_run(*variant, &set.collect::<Vec<_>>(), seed, actions))
+    Some(trial_run(*variant, &[&product.overrides(), overrides].concat(), seed, actions))
 }
 
 const fn at(at_us: u64, action: Action) -> ScheduledAction {
@@ -112,11 +110,11 @@ pub(super) static REDELIVERIES: Experiment =
     experiment::REDELIVERIES.build(20, redelivery_settings, redelivery_series);
 
 fn redelivery_settings() -> Vec<Setting> {
-    vec![setting::PREFETCH.number(4..=20, 10)]
+    vec![setting::PREFETCH.schema()]
 }
 
 fn redelivery_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let prefetch = settings.number(setting::PREFETCH);
+    let prefetch = settings.read(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
         10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, strings::RABBITMQ)],
@@ -152,8 +150,8 @@ fn count_events(
         actions.push(at(WORK_US * 9 / 2 + 6_000, Action::Crash { node: worker, keep: 0 }));
         actions.push(at(SPAN_US / 2, Action::Restart(worker)));
     }
-    let prefetch = prefetch.to_string();
-    let Some(mut run) = run_with(product, &[(work_queue_setting::PREFETCH.key, &prefetch)], seed, actions)
+    let Some(mut run) =
+        run_with(product, &[work_queue_setting::PREFETCH.preset(prefetch as u16)], seed, actions)
     else {
         return TrialSample::Discarded;
     };
@@ -182,10 +180,10 @@ fn dropped(step: Step<'_>) -> u64 {
 
 /// The fraction of messages and message IDs that survive a broker restart.
 pub(super) static RESTARTS: Experiment =
-    experiment::BROKER_RESTART.build(10, || vec![setting::SECONDS.number(1..=60, 60)], restart_series);
+    experiment::BROKER_RESTART.build(10, || vec![setting::SECONDS.schema()], restart_series);
 
 fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let seconds = settings.number(setting::SECONDS);
+    let seconds = settings.read(setting::SECONDS);
     let series = |name: &str, statistic, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| TrialSeries {
         name: name.to_owned(),
         measure: SampleUnit::Fraction,
@@ -209,15 +207,11 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
             measured(1.0, strings::RABBITMQ),
             Box::new(move |seed| surviving_messages(&CONFIRMED, seconds, 0, seed)),
         ),
-        series(
-            "NATS, worked on: ids",
-            measured(0.0, strings::NATS),
-            Box::new(|seed| surviving_ids("1", seed)),
-        ),
+        series("NATS, worked on: ids", measured(0.0, strings::NATS), Box::new(|seed| surviving_ids(1, seed))),
         series(
             "NATS, still waiting: ids",
             measured(1.0, strings::NATS),
-            Box::new(|seed| surviving_ids("0", seed)),
+            Box::new(|seed| surviving_ids(0, seed)),
         ),
     ])
 }
@@ -229,9 +223,9 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
         seconds * 1_000_000 + idle_us - KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..100_000));
     let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
     // Each command publishes two messages, and the next one comes after 10 ms.
-    let commands = (seconds * 100).to_string();
+    let commands = seconds * 100;
     let Some(mut run) =
-        run_with(product, &[(work_queue_setting::PUBLISHES.key, &commands)], seed, vec![crash])
+        run_with(product, &[work_queue_setting::PUBLISHES.preset(commands)], seed, vec![crash])
     else {
         return TrialSample::Discarded;
     };
@@ -259,7 +253,7 @@ fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed:
 
 /// Returns the fraction of messages recognised as duplicates after a restart, when lost confirms cause all to
 /// be republished.
-fn surviving_ids(workers: &str, seed: u64) -> TrialSample {
+fn surviving_ids(workers: u16, seed: u64) -> TrialSample {
     const COUNT: u64 = 10;
     const RESTART_US: u64 = 90_000;
     let actions = vec![
@@ -269,9 +263,9 @@ fn surviving_ids(workers: &str, seed: u64) -> TrialSample {
         at(RESTART_US + 1_000, Action::Restart(BROKER)),
     ];
     let overrides = [
-        (work_queue_setting::WORKERS.key, workers),
-        (lab_setting::WORK_US.key, "1000"),
-        (work_queue_setting::PREFETCH.key, "10"),
+        work_queue_setting::WORKERS.preset(workers),
+        lab_setting::WORK_US.preset(1_000),
+        work_queue_setting::PREFETCH.preset(10),
     ];
     let Some(mut run) = run_with(&NATS, &overrides, seed, actions) else { return TrialSample::Discarded };
     let mut duplicates = 0;
@@ -286,33 +280,37 @@ fn surviving_ids(workers: &str, seed: u64) -> TrialSample {
 /// The probability that one transient error reorders a partition.
 pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec::new, |_| {
     let series =
-        |name: &str, product: &'static ProductPreset, set: &'static [(&str, &str)], value, source| {
-            TrialSeries {
-                name: name.to_owned(),
-                measure: SampleUnit::Fraction,
-                statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
-                trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
-            }
+        |name: &str, product: &'static ProductPreset, set: &'static [Preset], value, source| TrialSeries {
+            name: name.to_owned(),
+            measure: SampleUnit::Fraction,
+            statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
+            trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
         };
     Ok(vec![
         series(
             "librdkafka, 5 in flight",
             &LIBRDKAFKA,
-            &[(lab_setting::IN_FLIGHT.key, "5")],
+            const { &[lab_setting::IN_FLIGHT.preset(5)] },
             1.0,
             strings::LIBRDKAFKA,
         ),
         series("librdkafka, 1 in flight", &LIBRDKAFKA, &[], 1.0, strings::LIBRDKAFKA),
-        series("Java, 1 in flight", &LIBRDKAFKA, &[(lab_setting::AHEAD.key, "0")], 0.0, strings::DOCUMENTED),
+        series(
+            "Java, 1 in flight",
+            &LIBRDKAFKA,
+            const { &[lab_setting::AHEAD.preset(0)] },
+            0.0,
+            strings::DOCUMENTED,
+        ),
         series("librdkafka, idempotent", &LIBRDKAFKA_IDEMPOTENT, &[], 0.0, strings::LIBRDKAFKA),
     ])
 });
 
 /// Samples whether the log is out of order after the leader rejects one record once.
-fn is_out_of_order(product: &ProductPreset, set: &[(&'static str, &str)], seed: u64) -> TrialSample {
+fn is_out_of_order(product: &ProductPreset, set: &[Preset], seed: u64) -> TrialSample {
     // Records are sent in pairs. Reject the first of a pair so that the second can overtake it.
-    let rejected = (2 * KeyedRandom::new(seed, "refused", 0, 0).below(10) + 1).to_string();
-    let set: Vec<_> = set.iter().copied().chain([(lab_setting::REFUSED.key, &*rejected)]).collect();
+    let rejected = 2 * KeyedRandom::new(seed, "refused", 0, 0).below(10) + 1;
+    let set: Vec<_> = set.iter().copied().chain([lab_setting::REFUSED.preset(rejected)]).collect();
     let Some(mut run) = run_with(product, &set, seed, Vec::new()) else { return TrialSample::Discarded };
     run.play_until(1_000_000, u64::MAX);
     let Some(replica) = query::leader_replica((&run.head().world).into(), TopicPartition::new(0, 1)) else {

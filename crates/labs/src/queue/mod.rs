@@ -14,10 +14,9 @@ mod tests;
 mod view;
 mod work_queue;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
-use faultscope_framework::lab::{Lab, Variant, VariantInfo};
-use faultscope_protocol::queue::Queue;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::without;
+use faultscope_protocol::queue::{Acks, Queue, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{
@@ -81,33 +80,25 @@ const ATOMIC: &str = "atomic";
 const NO_HANGING: &str = "no-hanging-transaction";
 const ABORTED_UNREAD: &str = "aborted-unread";
 
-const fn naive(
-    info: &'static VariantInfo,
-    preset: &'static [(&'static str, &'static str)],
-) -> VariantRow<QueueModel> {
-    VariantRow { info, preset, model: QueueModel { setting_constraints: &[] } }
-}
+const NAIVE: QueueModel = QueueModel { setting_constraints: &[] };
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
-    &VariantRow {
-        info: &variant::ELIGIBLE_LEADER_REPLICAS.correct(
+    &variant::ELIGIBLE_LEADER_REPLICAS
+        .correct(
             ONE_CRASH_AT_A_TIME,
             &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
-        ),
-        preset: &[],
-        model: QueueModel { setting_constraints: REPLICATED_CONSTRAINTS },
-    },
-    &VariantRow {
-        info: &variant::ACKS_ALL.correct(
+        )
+        .row(QueueModel { setting_constraints: REPLICATED_CONSTRAINTS }),
+    &variant::ACKS_ALL
+        .correct(
             ANY_CRASHES,
             &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
-        ),
-        preset: &[(setting::FLUSH.key, setting::Flush::Each.id()), (DISABLED_RULES_KEY, "eligible-leader")],
-        model: QueueModel { setting_constraints: FLUSHED_CONSTRAINTS },
-    },
-    &VariantRow {
-        info: &variant::TRANSACTIONAL.correct(
+        )
+        .row(QueueModel { setting_constraints: FLUSHED_CONSTRAINTS })
+        .preset(&[setting::FLUSHES.preset(true), without![Rule::EligibleLeader]]),
+    &variant::TRANSACTIONAL
+        .correct(
             ONE_CRASH_AT_A_TIME,
             &[
                 COMMITTED_KEPT,
@@ -120,65 +111,57 @@ static VARIANTS: &[&dyn Variant] = &[
                 NO_HANGING,
                 ABORTED_UNREAD,
             ],
-        ),
-        preset: &[
-            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
-            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
-            (setting::TOPICS.key, "2"),
-            (setting::PARTITIONS.key, "2"),
-        ],
-        model: QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS },
-    },
-    &naive(
-        &variant::ACKS_1.naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
-        &[(setting::ACKS.key, setting::Acks::Value1.id())],
-    ),
-    &naive(
-        &variant::MIN_ISR_1.naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
-        &[(setting::MIN_ISR.key, "1")],
-    ),
-    &naive(
-        &variant::UNCLEAN_ELECTION.naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT]),
-        &[(setting::UNCLEAN.key, setting::Unclean::True.id()), (DISABLED_RULES_KEY, "eligible-leader")],
-    ),
-    &naive(
-        &variant::NO_IDEMPOTENCE.naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE]),
-        &[(setting::IDEMPOTENCE.key, setting::Idempotence::False.id())],
-    ),
-    &naive(
-        &variant::FIRE_AND_FORGET.naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP]),
-        &[
-            (setting::ACKS.key, setting::Acks::Value0.id()),
-            (setting::IDEMPOTENCE.key, setting::Idempotence::False.id()),
-        ],
-    ),
-    &naive(
-        &variant::JOINS_LATE.naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED]),
-        &[(setting::OFFSET_RESET.key, setting::OffsetReset::Latest.id())],
-    ),
-    &naive(
-        &variant::READ_UNCOMMITTED.naive(
-            "queue:read-uncommitted;r1;s1",
-            ONE_CRASH_AT_A_TIME,
-            &[ABORTED_UNREAD],
-        ),
-        &[
-            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
-            (setting::ISOLATION.key, setting::Isolation::ReadUncommitted.id()),
-            (setting::TOPICS.key, "2"),
-            (setting::PARTITIONS.key, "2"),
-        ],
-    ),
-    &naive(
-        &variant::COMMIT_THEN_ABORT.naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE]),
-        &[
-            (setting::TRANSACTIONS.key, setting::Transactions::On.id()),
-            (setting::ISOLATION.key, setting::Isolation::ReadCommitted.id()),
-            (setting::TOPICS.key, "2"),
-            (setting::PARTITIONS.key, "2"),
-            (DISABLED_RULES_KEY, "commit-is-retried"),
-        ],
-    ),
+        )
+        .row(QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS })
+        .preset(&[
+            setting::TRANSACTIONS.preset(true),
+            setting::READ_COMMITTED.preset(true),
+            setting::TOPICS.preset(2),
+            setting::PARTITIONS.preset(2),
+        ]),
+    &variant::ACKS_1
+        .naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .row(NAIVE)
+        .preset(&[setting::ACKS.preset(Acks::One)]),
+    &variant::MIN_ISR_1
+        .naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .row(NAIVE)
+        .preset(&[setting::MIN_ISR.preset(1)]),
+    &variant::UNCLEAN_ELECTION
+        .naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .row(NAIVE)
+        .preset(&[setting::UNCLEAN.preset(true), without![Rule::EligibleLeader]]),
+    &variant::NO_IDEMPOTENCE
+        .naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE])
+        .row(NAIVE)
+        .preset(&[setting::IDEMPOTENCE.preset(false)]),
+    &variant::FIRE_AND_FORGET
+        .naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP])
+        .row(NAIVE)
+        .preset(&[setting::ACKS.preset(Acks::Zero), setting::IDEMPOTENCE.preset(false)]),
+    &variant::JOINS_LATE
+        .naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED])
+        .row(NAIVE)
+        .preset(&[setting::FROM_LATEST.preset(true)]),
+    &variant::READ_UNCOMMITTED
+        .naive("queue:read-uncommitted;r1;s1", ONE_CRASH_AT_A_TIME, &[ABORTED_UNREAD])
+        .row(NAIVE)
+        .preset(&[
+            setting::TRANSACTIONS.preset(true),
+            setting::READ_COMMITTED.preset(false),
+            setting::TOPICS.preset(2),
+            setting::PARTITIONS.preset(2),
+        ]),
+    &variant::COMMIT_THEN_ABORT
+        .naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE])
+        .row(NAIVE)
+        .preset(&[
+            setting::TRANSACTIONS.preset(true),
+            setting::READ_COMMITTED.preset(true),
+            setting::TOPICS.preset(2),
+            setting::PARTITIONS.preset(2),
+            without![Rule::CommitIsRetried],
+        ]),
     &work_queue::WORK_QUEUE,
     &work_queue::CONFIRMS,
     &work_queue::AUTO_ACK,

@@ -7,13 +7,11 @@ use faultscope_framework::lab::impact::ImpactMeter;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine, engine_settings, preset,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine, engine_settings, with_presets,
 };
 use faultscope_framework::lab::{ClusterSpec, SettingConstraint};
-use faultscope_protocol::queue::{
-    Acks, BROKER, CONSUMER, CONTROLLER, Command, CommitMode, PRODUCER, Params, Queue, Rule, TOPICS,
-};
+use faultscope_protocol::queue::{BROKER, CONSUMER, CONTROLLER, Command, PRODUCER, Params, Queue, Rule};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties::{self, impact};
@@ -75,56 +73,55 @@ impl LabModel for QueueModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::BROKERS.number(1..=5, 3),
-            setting::PARTITIONS.number(1..=4, 1),
-            setting::TOPICS.number(1..=TOPICS.len() as u64, 1).at_most(setting::PARTITIONS),
-            setting::PRODUCERS.number(0..=3, 1),
-            setting::CONSUMERS.number(0..=4, 1),
-            setting::SUBSCRIPTION.choice(),
-            setting::SENDS.number(0..=1_000_000, 1_000_000),
-            setting::ACKS.choice(),
-            setting::MIN_ISR.number(1..=5, 2).at_most(setting::BROKERS),
-            setting::UNCLEAN.choice(),
-            setting::FLUSH.choice(),
-            setting::FLUSH_US.micros(10_000).within(0..=MAX_DURATION_US),
-            setting::IDEMPOTENCE.choice(),
-            setting::IN_FLIGHT.number(1..=5, u64::from(defaults.in_flight)),
-            setting::AHEAD.number(0..=5, u64::from(defaults.prepared_requests)),
-            setting::REFUSED.number(0..=MAX_VALUE, 0),
-            setting::TRANSACTIONS.choice(),
-            setting::ISOLATION.choice(),
-            setting::OFFSET_RESET.choice(),
-            setting::OFFSET_COMMIT.choice(),
-            setting::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
-            setting::HEARTBEAT_US.micros(defaults.heartbeat_us),
-            setting::SESSION_US.micros(defaults.session_us),
-            setting::LAG_US.micros(defaults.lag_us),
-            setting::FETCH_US.micros(defaults.fetch_us),
-            setting::REQUEST_US.micros(defaults.request_us),
-            setting::DELIVERY_US.micros(defaults.delivery_us),
-            setting::TRANSACTION_US.micros(defaults.transaction_us),
-            setting::POLL_INTERVAL_US.micros(defaults.poll_interval_us),
-            setting::THINK_US.range((30_000, 50_000)),
+            setting::BROKERS.schema(),
+            setting::PARTITIONS.schema(),
+            setting::TOPICS.schema(),
+            setting::PRODUCERS.schema(),
+            setting::CONSUMERS.schema(),
+            setting::ONE_TOPIC_EACH.schema(),
+            setting::SENDS.schema(),
+            setting::ACKS.schema(),
+            setting::MIN_ISR.schema(),
+            setting::UNCLEAN.schema(),
+            setting::FLUSHES.schema(),
+            setting::FLUSH_US.schema(),
+            setting::IDEMPOTENCE.schema(),
+            setting::IN_FLIGHT.schema(),
+            setting::AHEAD.schema(),
+            setting::REFUSED.schema(),
+            setting::TRANSACTIONS.schema(),
+            setting::READ_COMMITTED.schema(),
+            setting::FROM_LATEST.schema(),
+            setting::OFFSET_COMMIT.schema(),
+            setting::WORK_US.schema(),
+            setting::HEARTBEAT_US.schema(),
+            setting::SESSION_US.schema(),
+            setting::LAG_US.schema(),
+            setting::FETCH_US.schema(),
+            setting::REQUEST_US.schema(),
+            setting::DELIVERY_US.schema(),
+            setting::TRANSACTION_US.schema(),
+            setting::POLL_INTERVAL_US.schema(),
+            setting::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
         // Connections deliver in order.
-        preset(settings, &[(engine::FIFO.key, engine::Fifo::Kept.id())])
+        with_presets(settings, &[engine::FIFO.preset(true)])
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Queue> {
         let params = params(settings);
         let producers = params.producers;
-        let clients = producers + settings.number(setting::CONSUMERS) as u16;
+        let clients = producers + settings.read(setting::CONSUMERS);
         let roles = [(1, CONTROLLER), (params.brokers, BROKER)];
         let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..15_000,
                 setting::THINK_US,
-                settings.number(setting::SENDS),
+                settings.read(setting::SENDS),
                 next_command,
             )),
             parse_command,
@@ -133,11 +130,11 @@ impl LabModel for QueueModel {
         for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {
             node.role = if node.id.number() <= producers { PRODUCER } else { CONSUMER };
         }
-        ClusterSpec { writeback_delay_us: settings.number(setting::FLUSH_US), ..cluster }
+        ClusterSpec { writeback_delay_us: settings.read(setting::FLUSH_US), ..cluster }
     }
 
     fn stall_reason(&self, world: World<'_>, settings: &Settings) -> Option<StallReason> {
-        query::stall_reason(world, settings.number(setting::MIN_ISR))
+        query::stall_reason(world, u64::from(settings.read(setting::MIN_ISR)))
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
@@ -152,40 +149,31 @@ impl LabModel for QueueModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        brokers: settings.number(setting::BROKERS) as u16,
-        topics: settings.number(setting::TOPICS).min(settings.number(setting::PARTITIONS)) as u8,
-        partitions: settings.number(setting::PARTITIONS) as u8,
-        one_topic_each: settings.choice(setting::SUBSCRIPTION) == setting::Subscription::One,
-        producers: settings.number(setting::PRODUCERS) as u16,
-        acks: match settings.choice(setting::ACKS) {
-            setting::Acks::Value1 => Acks::One,
-            setting::Acks::Value0 => Acks::Zero,
-            _ => Acks::All,
-        },
-        min_isr: settings.number(setting::MIN_ISR) as u8,
-        unclean: settings.choice(setting::UNCLEAN) == setting::Unclean::True,
-        flushes: settings.choice(setting::FLUSH) == setting::Flush::Each,
-        idempotence: settings.choice(setting::IDEMPOTENCE) == setting::Idempotence::True
-            || settings.choice(setting::TRANSACTIONS) == setting::Transactions::On,
-        in_flight: settings.number(setting::IN_FLIGHT) as u8,
-        prepared_requests: settings.number(setting::AHEAD) as u8,
-        rejected_value: settings.number(setting::REFUSED) as u32,
-        transactions: settings.choice(setting::TRANSACTIONS) == setting::Transactions::On,
-        read_committed: settings.choice(setting::ISOLATION) == setting::Isolation::ReadCommitted,
-        from_latest: settings.choice(setting::OFFSET_RESET) == setting::OffsetReset::Latest,
-        commits: match settings.choice(setting::OFFSET_COMMIT) {
-            setting::OffsetCommit::Before => CommitMode::Before,
-            setting::OffsetCommit::Together => CommitMode::Together,
-            _ => CommitMode::After,
-        },
-        heartbeat_us: settings.number(setting::HEARTBEAT_US),
-        session_us: settings.number(setting::SESSION_US),
-        lag_us: settings.number(setting::LAG_US),
-        fetch_us: settings.number(setting::FETCH_US),
-        request_us: settings.number(setting::REQUEST_US),
-        delivery_us: settings.number(setting::DELIVERY_US),
-        transaction_us: settings.number(setting::TRANSACTION_US),
-        poll_interval_us: settings.number(setting::POLL_INTERVAL_US),
-        work_us: settings.number(setting::WORK_US),
+        brokers: settings.read(setting::BROKERS),
+        topics: settings.read(setting::TOPICS).min(settings.read(setting::PARTITIONS)),
+        partitions: settings.read(setting::PARTITIONS),
+        one_topic_each: settings.read(setting::ONE_TOPIC_EACH),
+        producers: settings.read(setting::PRODUCERS),
+        acks: settings.read(setting::ACKS),
+        min_isr: settings.read(setting::MIN_ISR),
+        unclean: settings.read(setting::UNCLEAN),
+        flushes: settings.read(setting::FLUSHES),
+        idempotence: settings.read(setting::IDEMPOTENCE) || settings.read(setting::TRANSACTIONS),
+        in_flight: settings.read(setting::IN_FLIGHT),
+        prepared_requests: settings.read(setting::AHEAD),
+        rejected_value: settings.read(setting::REFUSED),
+        transactions: settings.read(setting::TRANSACTIONS),
+        read_committed: settings.read(setting::READ_COMMITTED),
+        from_latest: settings.read(setting::FROM_LATEST),
+        commits: settings.read(setting::OFFSET_COMMIT),
+        heartbeat_us: settings.read(setting::HEARTBEAT_US),
+        session_us: settings.read(setting::SESSION_US),
+        lag_us: settings.read(setting::LAG_US),
+        fetch_us: settings.read(setting::FETCH_US),
+        request_us: settings.read(setting::REQUEST_US),
+        delivery_us: settings.read(setting::DELIVERY_US),
+        transaction_us: settings.read(setting::TRANSACTION_US),
+        poll_interval_us: settings.read(setting::POLL_INTERVAL_US),
+        work_us: settings.read(setting::WORK_US),
     }
 }

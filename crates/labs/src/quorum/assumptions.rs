@@ -3,6 +3,7 @@
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_protocol::quorum::Versioning;
 use faultscope_sim::FaultKind;
 
 use super::model::QuorumModel;
@@ -18,22 +19,22 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 
 const SUFFICIENT_TIMEOUT: SettingConstraint = SettingConstraint {
     description: strings::TIMING,
-    holds: |settings| settings.number(setting::TIMEOUT_US) > settings.round_trip_us().saturating_mul(2),
+    holds: |settings| settings.read(setting::TIMEOUT_US) > settings.round_trip_us().saturating_mul(2),
 };
 const OVERLAP: SettingConstraint = SettingConstraint {
     description: strings::QUORUMS_OVERLAP,
     holds: |settings| {
-        settings.number(setting::READ_QUORUM) + settings.number(setting::WRITE_QUORUM)
-            > settings.number(setting::REPLICAS)
+        settings.read(setting::READ_QUORUM) + settings.read(setting::WRITE_QUORUM)
+            > settings.read(setting::REPLICAS)
     },
 };
 const COUNTER_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::NUMBERED,
-    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Number,
+    holds: |settings| settings.read(setting::VERSIONS) == Versioning::Number,
 };
 const VECTOR_VERSIONS: SettingConstraint = SettingConstraint {
     description: strings::CLOCKED,
-    holds: |settings| settings.choice(setting::VERSIONS) == setting::Versions::Vector,
+    holds: |settings| settings.read(setting::VERSIONS) == Versioning::Vector,
 };
 
 impl LabAssumptions for QuorumModel {
@@ -41,7 +42,7 @@ impl LabAssumptions for QuorumModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         properties::convergence_timeout_us(settings)
             .saturating_mul(2)
-            .max(settings.number(setting::TIMEOUT_US).saturating_mul(4))
+            .max(settings.read(setting::TIMEOUT_US).saturating_mul(4))
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

@@ -1,13 +1,14 @@
 //! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
 use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting, Settings, engine};
-use faultscope_protocol::quorum::Reply;
+use faultscope_framework::lab::schema::{Setting, Settings, engine};
+use faultscope_framework::without;
+use faultscope_protocol::quorum::{Reply, Rule};
 use faultscope_sim::{Action, Latency, LatencyDistribution, LinkSelector, Run};
 use strings::{experiment, setting};
 
@@ -33,11 +34,11 @@ pub(super) static STALENESS: Experiment =
 
 fn settings() -> Vec<Setting> {
     vec![
-        setting::REPLICAS.number(1..=9, 3),
-        setting::READ_QUORUM.number(1..=9, 1),
-        setting::WRITE_QUORUM.number(1..=9, 1),
-        setting::WRITES_US.micros(0).within(0..=100_000),
-        setting::OTHERS_US.micros(1_000).within(0..=100_000),
+        setting::REPLICAS.schema(),
+        setting::READ_QUORUM.schema(),
+        setting::WRITE_QUORUM.schema(),
+        setting::WRITES_US.schema(),
+        setting::OTHERS_US.schema(),
     ]
 }
 
@@ -49,7 +50,7 @@ fn staleness_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTe
         setting::WRITES_US,
         setting::OTHERS_US,
     ]
-    .map(|key| settings.number(key));
+    .map(|key| settings.read(key));
     if read_quorum.max(write_quorum) > replicas {
         return Err(strings::TOO_FEW_REPLICAS);
     }
@@ -105,18 +106,18 @@ impl WriteThenRead {
     /// Starts the write, giving the writer's outgoing links their own mean latency. As in the paper's model,
     /// replicas are never repaired.
     fn start_write(self, seed: u64, writer: NodeId) -> Run {
-        let set: SettingOverrides = vec![
-            (lab_setting::SERVERS.key, self.replicas.to_string()),
-            (lab_setting::REPLICAS.key, self.replicas.to_string()),
-            (lab_setting::READ_QUORUM.key, self.read_quorum.to_string()),
-            (lab_setting::WRITE_QUORUM.key, self.write_quorum.to_string()),
-            (lab_setting::COMMANDS.key, "0".to_owned()),
-            (lab_setting::PATIENCE_US.key, NEVER_US.to_string()),
-            (lab_setting::TIMEOUT_US.key, NEVER_US.to_string()),
-            (DISABLED_RULES_KEY, "write-back+read-repair+anti-entropy".to_owned()),
-            (engine::LATENCY_US.key, format!("0-{}", self.others_us)),
-            (engine::LATENCY_SHAPE.key, "exponential".to_owned()),
-            (engine::DISK_US.key, "0-0".to_owned()),
+        let set = [
+            lab_setting::SERVERS.preset(self.replicas as u16),
+            lab_setting::REPLICAS.preset(self.replicas as u8),
+            lab_setting::READ_QUORUM.preset(self.read_quorum as u8),
+            lab_setting::WRITE_QUORUM.preset(self.write_quorum as u8),
+            lab_setting::COMMANDS.preset(0),
+            lab_setting::PATIENCE_US.preset(NEVER_US),
+            lab_setting::TIMEOUT_US.preset(NEVER_US),
+            without![Rule::WriteBack, Rule::ReadRepair, Rule::AntiEntropy],
+            engine::LATENCY_US.preset((0, self.others_us)),
+            engine::LATENCY_SHAPE.preset(LatencyDistribution::Exponential),
+            engine::DISK_US.preset((0, 0)),
         ];
         let slow = |server: u64| {
             let links = LinkSelector::One { from: writer, to: NodeId::server(server as u16) };

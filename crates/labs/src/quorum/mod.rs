@@ -13,9 +13,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::quorum::Quorum;
+use faultscope_framework::without;
+use faultscope_protocol::quorum::{Quorum, Rule, Versioning};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -58,49 +58,38 @@ const SKEWED_CLOCK: &str = "quorum:lww;r1;s1;commands=0;@5000clock.c2.-1000000.0
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &STRICT,
-    &VariantRow {
-        info: &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]),
-        preset: &[
-            (DISABLED_RULES_KEY, "write-back"),
-            (setting::READ_QUORUM.key, "1"),
-            (setting::WRITE_QUORUM.key, "1"),
-        ],
-        model: STRICT.model,
-    },
-    &VariantRow {
-        info: &variant::NO_VERSIONS.naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"]),
-        preset: &[(DISABLED_RULES_KEY, "newest-version")],
-        model: STRICT.model,
-    },
-    &VariantRow {
-        info: &variant::ABD.correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"]),
-        preset: &[],
-        model: QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model },
-    },
-    &VariantRow {
-        info: &variant::SLOPPY.naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"]),
-        preset: &[(setting::SERVERS.key, "5"), (DISABLED_RULES_KEY, "own-replicas+write-back")],
-        model: STRICT.model,
-    },
-    &VariantRow {
-        info: &variant::LWW.naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"]),
-        preset: &[(setting::VERSIONS.key, setting::Versions::Clock.id()), (DISABLED_RULES_KEY, "write-back")],
-        model: QuorumModel { commands: CART_COMMANDS, ..STRICT.model },
-    },
-    &VariantRow {
-        info: &variant::SIBLINGS.correct(ASSUMPTIONS, &["no-update-lost", "converges"]),
-        preset: &[
-            (setting::SERVERS.key, "5"),
-            (setting::VERSIONS.key, setting::Versions::Vector.id()),
-            (DISABLED_RULES_KEY, "own-replicas+write-back"),
-        ],
-        model: QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS },
-    },
+    &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]).row(STRICT.model).preset(&[
+        without![Rule::WriteBack],
+        setting::READ_QUORUM.preset(1),
+        setting::WRITE_QUORUM.preset(1),
+    ]),
+    &variant::NO_VERSIONS
+        .naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"])
+        .row(STRICT.model)
+        .preset(&[without![Rule::NewestVersion]]),
+    &variant::ABD
+        .correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"])
+        .row(QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model }),
+    &variant::SLOPPY
+        .naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"])
+        .row(STRICT.model)
+        .preset(&[setting::SERVERS.preset(5), without![Rule::OwnReplicas, Rule::WriteBack]]),
+    &variant::LWW
+        .naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"])
+        .row(QuorumModel { commands: CART_COMMANDS, ..STRICT.model })
+        .preset(&[setting::VERSIONS.preset(Versioning::Clock), without![Rule::WriteBack]]),
+    &variant::SIBLINGS
+        .correct(ASSUMPTIONS, &["no-update-lost", "converges"])
+        .row(QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS })
+        .preset(&[
+            setting::SERVERS.preset(5),
+            setting::VERSIONS.preset(Versioning::Vector),
+            without![Rule::OwnReplicas, Rule::WriteBack],
+        ]),
 ];
 
 /// Strict quorums (R + W > N) without write-back.
-const STRICT: VariantRow<QuorumModel> = VariantRow {
-    info: &variant::STRICT.correct(ASSUMPTIONS, &["fresh", "converges"]),
-    preset: &[(DISABLED_RULES_KEY, "write-back")],
-    model: QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS },
-};
+const STRICT: VariantRow<QuorumModel> = variant::STRICT
+    .correct(ASSUMPTIONS, &["fresh", "converges"])
+    .row(QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS })
+    .preset(&[without![Rule::WriteBack]]);

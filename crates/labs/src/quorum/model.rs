@@ -9,7 +9,7 @@ use faultscope_framework::lab::schema::{
     Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
-use faultscope_protocol::quorum::{Command, MAX_KEYS, Params, Quorum, Rule, Versioning};
+use faultscope_protocol::quorum::{Command, MAX_KEYS, Params, Quorum, Rule};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties::{self, ConsistencyGuarantee};
@@ -22,7 +22,6 @@ pub(super) struct QuorumModel {
 
 /// The largest value that a command accepts.
 pub(super) const MAX_VALUE: u64 = 9_999_999;
-const MAX_COMMANDS: u64 = 1_000_000;
 
 const KEY: Argument =
     argument::KEY.argument(ArgumentKind::Number { min: 1, max: MAX_KEYS as u64, default: 1 });
@@ -60,21 +59,20 @@ impl LabModel for QuorumModel {
     type Machine = Quorum;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::SERVERS.number(1..=9, 3),
-            setting::REPLICAS.number(1..=9, u64::from(defaults.replicas)).at_most(setting::SERVERS),
-            setting::READ_QUORUM.number(1..=9, u64::from(defaults.read_quorum)).at_most(setting::REPLICAS),
-            setting::WRITE_QUORUM.number(1..=9, u64::from(defaults.write_quorum)).at_most(setting::REPLICAS),
-            setting::VERSIONS.choice(),
-            setting::CLIENTS.number(0..=5, 2),
-            setting::COMMANDS.number(0..=MAX_COMMANDS, MAX_COMMANDS),
-            setting::KEYS.number(1..=u64::from(MAX_KEYS), u64::from(defaults.keys)),
-            setting::PATIENCE_US.micros(defaults.retry_us),
-            setting::TIMEOUT_US.micros(defaults.timeout_us),
-            setting::HANDOFF_US.micros(defaults.handoff_us),
-            setting::ANTI_ENTROPY_US.micros(defaults.anti_entropy_us),
-            setting::THINK_US.range((20_000, 60_000)),
+            setting::SERVERS.schema(),
+            setting::REPLICAS.schema(),
+            setting::READ_QUORUM.schema(),
+            setting::WRITE_QUORUM.schema(),
+            setting::VERSIONS.schema(),
+            setting::CLIENTS.schema(),
+            setting::COMMANDS.schema(),
+            setting::KEYS.schema(),
+            setting::PATIENCE_US.schema(),
+            setting::TIMEOUT_US.schema(),
+            setting::HANDOFF_US.schema(),
+            setting::ANTI_ENTROPY_US.schema(),
+            setting::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
@@ -91,7 +89,7 @@ impl LabModel for QuorumModel {
             workload: Some(settings.workload(
                 5_000..15_000,
                 setting::THINK_US,
-                settings.number(setting::COMMANDS),
+                settings.read(setting::COMMANDS),
                 next_command,
             )),
             parse_command: if self.commands.len() == CART_COMMANDS.len() {
@@ -100,11 +98,7 @@ impl LabModel for QuorumModel {
                 |args| parse_command(REGISTER_COMMANDS, args)
             },
         };
-        ClusterSpec::new(
-            &[(settings.number(setting::SERVERS) as u16, 0)],
-            settings.number(setting::CLIENTS) as u16,
-            machine,
-        )
+        ClusterSpec::new(&[(settings.read(setting::SERVERS), 0)], settings.read(setting::CLIENTS), machine)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
@@ -115,18 +109,14 @@ impl LabModel for QuorumModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        versions: match settings.choice(setting::VERSIONS) {
-            setting::Versions::Clock => Versioning::Clock,
-            setting::Versions::Vector => Versioning::Vector,
-            _ => Versioning::Number,
-        },
-        replicas: settings.number(setting::REPLICAS) as u8,
-        read_quorum: settings.number(setting::READ_QUORUM) as u8,
-        write_quorum: settings.number(setting::WRITE_QUORUM) as u8,
-        keys: settings.number(setting::KEYS) as u8,
-        retry_us: settings.number(setting::PATIENCE_US),
-        timeout_us: settings.number(setting::TIMEOUT_US),
-        handoff_us: settings.number(setting::HANDOFF_US),
-        anti_entropy_us: settings.number(setting::ANTI_ENTROPY_US),
+        versions: settings.read(setting::VERSIONS),
+        replicas: settings.read(setting::REPLICAS),
+        read_quorum: settings.read(setting::READ_QUORUM),
+        write_quorum: settings.read(setting::WRITE_QUORUM),
+        keys: settings.read(setting::KEYS),
+        retry_us: settings.read(setting::PATIENCE_US),
+        timeout_us: settings.read(setting::TIMEOUT_US),
+        handoff_us: settings.read(setting::HANDOFF_US),
+        anti_entropy_us: settings.read(setting::ANTI_ENTROPY_US),
     }
 }

@@ -4,7 +4,9 @@ use faultscope_core::collections::{PersistentMap, VecMap};
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::quorum::{Command, Note, Quorum, Records, Reply, dominates, items, merge};
+use faultscope_protocol::quorum::{
+    Command, Note, Quorum, Records, Reply, Versioning, dominates, items, merge,
+};
 use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor, stable_hash};
 
 use super::query::{Hints, Store, replicas, storage};
@@ -53,7 +55,7 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
         all.insert(0, linearizability::property(REGISTER_ADAPTER));
     }
     if guarantee == ConsistencyGuarantee::NoLostUpdates
-        || settings.choice(setting::VERSIONS) == setting::Versions::Clock
+        || settings.read(setting::VERSIONS) == Versioning::Clock
     {
         all.insert(
             0,
@@ -70,8 +72,8 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
 /// Returns how long replicas may diverge: enough for every pair to run anti-entropy and every hinted handoff
 /// to be attempted.
 pub(super) fn convergence_timeout_us(settings: &Settings) -> u64 {
-    let rounds = settings.number(setting::SERVERS).saturating_add(1);
-    let waits_us = settings.number(setting::ANTI_ENTROPY_US).max(settings.number(setting::HANDOFF_US));
+    let rounds = u64::from(settings.read(setting::SERVERS)).saturating_add(1);
+    let waits_us = settings.read(setting::ANTI_ENTROPY_US).max(settings.read(setting::HANDOFF_US));
     waits_us.saturating_mul(rounds).saturating_add(settings.round_trip_us().saturating_mul(4))
 }
 

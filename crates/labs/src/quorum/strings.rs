@@ -1,6 +1,6 @@
 //! Localised strings generated from `quorum.i18n`.
 
-use faultscope_protocol::quorum::{Command, Message, Note, Records, Reply};
+use faultscope_protocol::quorum::{Command, MAX_KEYS, Message, Note, Params, Records, Reply, Versioning};
 
 include!(concat!(env!("OUT_DIR"), "/quorum/quorum.rs"));
 

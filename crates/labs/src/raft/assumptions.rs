@@ -22,22 +22,22 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
-        holds: |settings| settings.range(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
+        holds: |settings| settings.read(setting::ELECTION_TIMEOUT_US).0 > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::RANDOM_TIMEOUTS,
         holds: |settings| {
-            settings.number(setting::SERVERS) == 1
-                || settings.range(setting::ELECTION_TIMEOUT_US).1
-                    - settings.range(setting::ELECTION_TIMEOUT_US).0
-                    > settings.range(engine::LATENCY_US).1
+            settings.read(setting::SERVERS) == 1
+                || settings.read(setting::ELECTION_TIMEOUT_US).1
+                    - settings.read(setting::ELECTION_TIMEOUT_US).0
+                    > settings.read(engine::LATENCY_US).1
         },
     },
     SettingConstraint {
         description: strings::FREQUENT_HEARTBEATS,
         holds: |settings| {
-            settings.range(setting::ELECTION_TIMEOUT_US).0
-                > settings.number(setting::HEARTBEAT_US) + settings.range(engine::LATENCY_US).1
+            settings.read(setting::ELECTION_TIMEOUT_US).0
+                > settings.read(setting::HEARTBEAT_US) + settings.read(engine::LATENCY_US).1
         },
     },
 ];
@@ -64,9 +64,10 @@ impl LabAssumptions for RaftModel {
     /// Allows ten election timeouts, because more than nine consecutive split votes are unlikely, or time for a
     /// client to try every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let retries_us =
-            settings.number(setting::CLIENT_RETRY_US).saturating_mul(2 * settings.number(setting::SERVERS));
-        settings.range(setting::ELECTION_TIMEOUT_US).1.saturating_mul(10).max(retries_us)
+        let retries_us = settings
+            .read(setting::CLIENT_RETRY_US)
+            .saturating_mul(2 * u64::from(settings.read(setting::SERVERS)));
+        settings.read(setting::ELECTION_TIMEOUT_US).1.saturating_mul(10).max(retries_us)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
@@ -87,7 +88,7 @@ impl LabAssumptions for RaftModel {
             true => (members.len() > MIN_RANDOM_MEMBERS).then(|| format!("{}.{id}", command_name::REMOVE)),
             false => Some(format!("{}.{id}", command_name::ADD)),
         };
-        let servers = (1..=settings.number(setting::SERVERS) as u16).map(NodeId::server);
+        let servers = (1..=settings.read(setting::SERVERS)).map(NodeId::server);
         servers.filter_map(change).map(LabFault::unrepaired).collect()
     }
 }

@@ -11,9 +11,10 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, engine};
+use faultscope_framework::lab::schema::engine;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode};
+use faultscope_framework::without;
+use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
@@ -56,23 +57,16 @@ const GUARANTEES: &[&str] = &[
     "linearizable",
 ];
 
-static BASIC: VariantRow<RaftModel> = VariantRow {
-    info: &variant::BASIC.correct(ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: RaftModel { base: Params::PAPER },
-};
+static BASIC: VariantRow<RaftModel> =
+    variant::BASIC.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: Params::PAPER });
 
-static CHECK_QUORUM: VariantRow<RaftModel> = VariantRow {
-    info: &variant::CHECK_QUORUM.correct(ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: RaftModel { base: Params { check_quorum: true, ..Params::PAPER } },
-};
+static CHECK_QUORUM: VariantRow<RaftModel> = variant::CHECK_QUORUM
+    .correct(ASSUMPTIONS, GUARANTEES)
+    .row(RaftModel { base: Params { check_quorum: true, ..Params::PAPER } });
 
-static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = VariantRow {
-    info: &variant::CHECK_QUORUM_PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } },
-};
+static CHECK_QUORUM_PREVOTE: VariantRow<RaftModel> = variant::CHECK_QUORUM_PREVOTE
+    .correct(ASSUMPTIONS, GUARANTEES)
+    .row(RaftModel { base: Params { check_quorum: true, ..PRE_VOTE } });
 
 /// The run spec for Figure 8 of the paper. The paper's terms 2, 3, 4 and 5 appear as 1, 2, 3 and 5.
 pub const FIGURE_8: &str = "raft:commit-by-counting;r1;s8;clients=0;election_timeout_us=8000000-9000000;\
@@ -111,86 +105,53 @@ const DISJOINT_MAJORITIES_RUN: &str = "raft:eager-membership;r1;s1;servers=4;cli
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &BASIC,
-    &VariantRow {
-        info: &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES),
-        preset: &[],
-        model: RaftModel { base: PRE_VOTE },
-    },
+    &variant::PREVOTE.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: PRE_VOTE }),
     &CHECK_QUORUM,
     &CHECK_QUORUM_PREVOTE,
-    &VariantRow {
-        info: &variant::SNAPSHOT.correct(ASSUMPTIONS, GUARANTEES),
-        preset: &[(setting::SNAPSHOT_AFTER.key, "8")],
-        model: RaftModel { base: Params::PAPER },
-    },
-    &VariantRow {
-        info: &variant::READ_INDEX.correct(ASSUMPTIONS, GUARANTEES),
-        preset: &[],
-        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
-    },
-    &VariantRow {
-        info: &variant::LEASE.correct(LEASE_ASSUMPTIONS, GUARANTEES),
-        preset: &[],
-        model: RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } },
-    },
-    &VariantRow {
-        info: &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES),
-        preset: &[],
-        model: RaftModel { base: SINGLE_SERVER_CHANGES },
-    },
-    &VariantRow {
-        info: &variant::MEMBERSHIP_JOINT.correct(ASSUMPTIONS, GUARANTEES),
-        preset: &[],
-        model: RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } },
-    },
-    &VariantRow {
-        info: &variant::COMMIT_BY_COUNTING.naive(
-            FIGURE_8,
-            ASSUMPTIONS,
-            &["leader-completeness", "state-machine-safety"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "leaders-4")],
-        model: RaftModel { base: Params::PAPER },
-    },
-    &VariantRow {
-        info: &variant::FORGET_VOTE.naive(
+    &variant::SNAPSHOT
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params::PAPER })
+        .preset(&[setting::SNAPSHOT_AFTER.preset(8)]),
+    &variant::READ_INDEX
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } }),
+    &variant::LEASE
+        .correct(LEASE_ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params { reads: ReadMode::Lease, ..Params::PAPER } }),
+    &variant::MEMBERSHIP.correct(ASSUMPTIONS, GUARANTEES).row(RaftModel { base: SINGLE_SERVER_CHANGES }),
+    &variant::MEMBERSHIP_JOINT
+        .correct(ASSUMPTIONS, GUARANTEES)
+        .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } }),
+    &variant::COMMIT_BY_COUNTING
+        .naive(FIGURE_8, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .row(RaftModel { base: Params::PAPER })
+        .preset(&[without![Rule::Leaders4]]),
+    &variant::FORGET_VOTE
+        .naive(
             TWO_LEADERS_RUN,
             ASSUMPTIONS,
             &["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "persistent-vote")],
-        model: RaftModel { base: Params::PAPER },
-    },
-    &VariantRow {
-        info: &variant::NO_LOG_CHECK.naive(
-            STALE_CANDIDATE_RUN,
-            ASSUMPTIONS,
-            &["leader-completeness", "state-machine-safety"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "up-to-date")],
-        model: RaftModel { base: Params::PAPER },
-    },
-    &VariantRow {
-        info: &variant::FIXED_TIMEOUT.naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"]),
-        preset: &[
-            (DISABLED_RULES_KEY, "random-timeout"),
-            (engine::LATENCY_US.key, "10000-10000"),
-            (setting::CLIENTS.key, "0"),
-        ],
-        model: RaftModel { base: Params::PAPER },
-    },
-    &VariantRow {
-        info: &variant::LOCAL_READ.naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"]),
-        preset: &[(DISABLED_RULES_KEY, "read")],
-        model: RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } },
-    },
-    &VariantRow {
-        info: &variant::EAGER_MEMBERSHIP.naive(
-            DISJOINT_MAJORITIES_RUN,
-            ASSUMPTIONS,
-            &["leader-completeness", "state-machine-safety"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "config-own-term")],
-        model: RaftModel { base: SINGLE_SERVER_CHANGES },
-    },
+        )
+        .row(RaftModel { base: Params::PAPER })
+        .preset(&[without![Rule::PersistentVote]]),
+    &variant::NO_LOG_CHECK
+        .naive(STALE_CANDIDATE_RUN, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .row(RaftModel { base: Params::PAPER })
+        .preset(&[without![Rule::UpToDate]]),
+    &variant::FIXED_TIMEOUT
+        .naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"])
+        .row(RaftModel { base: Params::PAPER })
+        .preset(&[
+            without![Rule::RandomTimeout],
+            engine::LATENCY_US.preset((10_000, 10_000)),
+            setting::CLIENTS.preset(0),
+        ]),
+    &variant::LOCAL_READ
+        .naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"])
+        .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
+        .preset(&[without![Rule::Read]]),
+    &variant::EAGER_MEMBERSHIP
+        .naive(DISJOINT_MAJORITIES_RUN, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .row(RaftModel { base: SINGLE_SERVER_CHANGES })
+        .preset(&[without![Rule::ConfigOwnTerm]]),
 ];

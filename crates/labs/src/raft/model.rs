@@ -104,13 +104,13 @@ impl RaftModel {
     fn extension_settings(&self) -> Vec<Setting> {
         let mut settings = Vec::new();
         if self.base.reads == ReadMode::Lease {
-            settings.push(setting::DRIFT_BOUND_PPM.ppm(0..=500_000, 50_000));
+            settings.push(setting::DRIFT_BOUND_PPM.schema());
         }
         if self.base.check_quorum {
-            settings.push(setting::NEWER_TERM.choice());
+            settings.push(setting::RESTARTS_BY_TERM.schema());
         }
         if self.base.allows_membership_changes() {
-            settings.push(setting::CHANGE_EVERY.number(0..=1_000, 12));
+            settings.push(setting::CHANGE_EVERY.schema());
         }
         settings
     }
@@ -120,18 +120,17 @@ impl LabModel for RaftModel {
     type Machine = Raft;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::SERVERS.number(1..=9, 5),
-            setting::CLIENTS.number(0..=3, 2),
-            setting::ELECTION_TIMEOUT_US.range(defaults.election_timeout_us),
-            setting::HEARTBEAT_US.micros(defaults.heartbeat_us),
-            setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
-            setting::THINK_US.range((20_000, 50_000)),
+            setting::SERVERS.schema(),
+            setting::CLIENTS.schema(),
+            setting::ELECTION_TIMEOUT_US.schema(),
+            setting::HEARTBEAT_US.schema(),
+            setting::CLIENT_RETRY_US.schema(),
+            setting::THINK_US.schema(),
         ];
-        settings.push(setting::SNAPSHOT_AFTER.number(0..=10_000, 0));
+        settings.push(setting::SNAPSHOT_AFTER.schema());
         settings.extend(self.extension_settings());
-        settings.push(setting::STARTING_LOGS.choice());
+        settings.push(setting::UNEQUAL_LOGS.schema());
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 15_000), (1_000, 2_000)));
         settings
@@ -146,19 +145,18 @@ impl LabModel for RaftModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Raft> {
-        let servers = settings.number(setting::SERVERS) as u16;
-        let clients = settings.number(setting::CLIENTS) as u16;
+        let servers = settings.read(setting::SERVERS);
+        let clients = settings.read(setting::CLIENTS);
         let params = Params {
             without: settings.disabled_rule_mask(),
-            election_timeout_us: settings.range(setting::ELECTION_TIMEOUT_US),
-            restarts_by_term: settings.optional_choice(setting::NEWER_TERM)
-                == Some(setting::NewerTerm::Restarts),
-            heartbeat_us: settings.number(setting::HEARTBEAT_US),
-            client_retry_us: settings.number(setting::CLIENT_RETRY_US),
-            unequal_logs: settings.choice(setting::STARTING_LOGS) == setting::StartingLogs::Unequal,
-            snapshot_after: settings.number(setting::SNAPSHOT_AFTER) as u32,
-            drift_bound_ppm: settings.optional_number(setting::DRIFT_BOUND_PPM).unwrap_or(0) as u32,
-            change_every: settings.optional_number(setting::CHANGE_EVERY).unwrap_or(0),
+            election_timeout_us: settings.read(setting::ELECTION_TIMEOUT_US),
+            restarts_by_term: settings.read(setting::RESTARTS_BY_TERM),
+            heartbeat_us: settings.read(setting::HEARTBEAT_US),
+            client_retry_us: settings.read(setting::CLIENT_RETRY_US),
+            unequal_logs: settings.read(setting::UNEQUAL_LOGS),
+            snapshot_after: settings.read(setting::SNAPSHOT_AFTER),
+            drift_bound_ppm: settings.read(setting::DRIFT_BOUND_PPM),
+            change_every: settings.read_offered(setting::CHANGE_EVERY).unwrap_or(0),
             change_among: servers,
             ..self.base
         };
@@ -180,9 +178,9 @@ impl LabModel for RaftModel {
     /// Returns the interchangeable servers. There are none with clients, which try servers in order, or with
     /// unequal initial logs.
     fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
-        match settings.number(setting::CLIENTS) {
-            0 if settings.choice(setting::STARTING_LOGS) == setting::StartingLogs::Empty => {
-                vec![(1..=settings.number(setting::SERVERS) as u16).map(NodeId::server).collect()]
+        match settings.read(setting::CLIENTS) {
+            0 if !settings.read(setting::UNEQUAL_LOGS) => {
+                vec![(1..=settings.read(setting::SERVERS)).map(NodeId::server).collect()]
             }
             _ => Vec::new(),
         }

@@ -1,7 +1,8 @@
 //! Localised strings generated from `raft.i18n`.
 
 use faultscope_protocol::raft::{
-    Command, LogOperation, MemberSet, Message, Note, Reply, Value as Found, VoteDenialReason, key_name,
+    Command, LogOperation, MemberSet, Message, Note, Params, Reply, Value as Found, VoteDenialReason,
+    key_name,
 };
 
 include!(concat!(env!("OUT_DIR"), "/raft/raft.rs"));

@@ -18,19 +18,18 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::TIMING,
-        holds: |settings| settings.number(setting::PATIENCE_US) >= settings.round_trip_us().saturating_mul(2),
+        holds: |settings| settings.read(setting::PATIENCE_US) >= settings.round_trip_us().saturating_mul(2),
     },
     SettingConstraint {
         description: strings::LONG_INTERVAL,
-        holds: |settings| settings.number(setting::INTERVAL_US) > settings.number(setting::PATIENCE_US),
+        holds: |settings| settings.read(setting::INTERVAL_US) > settings.read(setting::PATIENCE_US),
     },
 ];
 
 impl LabAssumptions for RecoveryModel {
     /// Returns enough time to retry a lost command, receive its response and complete a rollback.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let wait_us =
-            settings.number(setting::INTERVAL_US).saturating_add(settings.number(setting::PATIENCE_US));
+        let wait_us = settings.read(setting::INTERVAL_US).saturating_add(settings.read(setting::PATIENCE_US));
         wait_us.saturating_mul(8)
     }
 

@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_protocol::recovery::{Message, Note};
+use faultscope_protocol::recovery::{CheckpointMethod, Message, Note};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, StepKind};
 use strings::{experiment, setting};
 
@@ -27,19 +27,14 @@ const WARM_UP_US: u64 = 1_000_000;
 /// Measures response latency, including the wait for output commit.
 pub(super) static RESPONSE_LATENCY: Experiment = experiment::RECOVERY_ANSWER.build(
     1_000,
-    || {
-        vec![
-            setting::LATENCY_US.micros(5_000).within(0..=20_000),
-            setting::DISK_US.micros(1_000).within(0..=5_000),
-        ]
-    },
+    || vec![setting::LATENCY_US.schema(), setting::DISK_US.schema()],
     latency_series,
 );
 
 #[expect(clippy::unnecessary_wraps, reason = "all experiments share this signature")]
 fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let [latency_us, disk_us] = [setting::LATENCY_US, setting::DISK_US].map(|key| settings.number(key));
-    let series = |name: String, method: &'static str, interval_us: u64, expected_us: u64| TrialSeries {
+    let [latency_us, disk_us] = [setting::LATENCY_US, setting::DISK_US].map(|key| settings.read(key));
+    let series = |name: String, method: CheckpointMethod, interval_us: u64, expected_us: u64| TrialSeries {
         name,
         measure: SampleUnit::Time,
         statistics: vec![ReportedStatistic::with_reference(
@@ -51,23 +46,34 @@ fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     };
     let checkpoints = INTERVALS_US.map(|interval_us| {
         let expected_us = interval_us / 2 + 4 * latency_us + 3 * disk_us;
-        series(format!("T = {} ms", interval_us / 1_000), "two-phase", interval_us, expected_us)
+        series(
+            format!("T = {} ms", interval_us / 1_000),
+            CheckpointMethod::TwoPhase,
+            interval_us,
+            expected_us,
+        )
     });
     // Use the longest interval so that checkpoints do not compete with the log for the disk.
-    let log = series("log".to_owned(), "log", MAX_INTERVAL_US, 2 * latency_us + 2 * disk_us);
+    let log = series("log".to_owned(), CheckpointMethod::Log, MAX_INTERVAL_US, 2 * latency_us + 2 * disk_us);
     Ok(checkpoints.into_iter().chain([log]).collect())
 }
 
 /// Returns the latency of an order from c1 to n2, issued at a random point between two checkpoints.
-fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, disk_us: u64) -> TrialSample {
+fn latency_trial(
+    seed: u64,
+    method: CheckpointMethod,
+    interval_us: u64,
+    latency_us: u64,
+    disk_us: u64,
+) -> TrialSample {
     let overrides = vec![
-        (lab_setting::METHOD.key, method.to_owned()),
-        (lab_setting::CLIENTS.key, "1".to_owned()),
-        (lab_setting::COMMANDS.key, "0".to_owned()),
-        (lab_setting::INTERVAL_US.key, interval_us.to_string()),
-        (lab_setting::PATIENCE_US.key, (interval_us - 1).to_string()),
-        (engine::LATENCY_US.key, format!("{latency_us}-{latency_us}")),
-        (engine::DISK_US.key, format!("{disk_us}-{disk_us}")),
+        lab_setting::METHOD.preset(method),
+        lab_setting::CLIENTS.preset(1),
+        lab_setting::COMMANDS.preset(0),
+        lab_setting::INTERVAL_US.preset(interval_us),
+        lab_setting::PATIENCE_US.preset(interval_us - 1),
+        engine::LATENCY_US.preset((latency_us, latency_us)),
+        engine::DISK_US.preset((disk_us, disk_us)),
     ];
     let phase_us = KeyedRandom::new(seed, "phase", 0, 0).in_range(&(0..interval_us));
     let tokens = ["transfer", "n2", "n3", "10"].map(str::to_owned).to_vec();
@@ -86,12 +92,7 @@ fn latency_trial(seed: u64, method: &str, interval_us: u64, latency_us: u64, dis
 /// Measures the fraction of time that a branch loses to checkpoints and rollbacks.
 pub(super) static INTERVAL: Experiment = experiment::RECOVERY_INTERVAL.build(
     100,
-    || {
-        vec![
-            setting::COST_US.micros(100_000).within(20_000..=400_000),
-            setting::MTBF_US.micros(20_000_000).within(2_000_000..=60_000_000),
-        ]
-    },
+    || vec![setting::COST_US.schema(), setting::MTBF_US.schema()],
     interval_series,
 );
 
@@ -101,7 +102,7 @@ const MAX_INTERVAL_US: u64 = 10_000_000;
 const CRASHES_PER_TRIAL: u64 = 10;
 
 fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let (cost_us, mtbf_us) = (settings.number(setting::COST_US), settings.number(setting::MTBF_US));
+    let (cost_us, mtbf_us) = (settings.read(setting::COST_US), settings.read(setting::MTBF_US));
     // Compare Young's optimal interval with shorter and longer ones.
     let best_us = (2 * cost_us * mtbf_us).isqrt();
     let intervals = [best_us / 4, best_us / 2, best_us, best_us * 2, best_us * 4];
@@ -126,11 +127,11 @@ fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
 fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> TrialSample {
     let disk_us = cost_us / 2;
     let overrides = vec![
-        (lab_setting::CLIENTS.key, "0".to_owned()),
-        (lab_setting::INTERVAL_US.key, interval_us.to_string()),
-        (lab_setting::PATIENCE_US.key, (interval_us - 1).to_string()),
-        (engine::LATENCY_US.key, "0-0".to_owned()),
-        (engine::DISK_US.key, format!("{disk_us}-{disk_us}")),
+        lab_setting::CLIENTS.preset(0),
+        lab_setting::INTERVAL_US.preset(interval_us),
+        lab_setting::PATIENCE_US.preset(interval_us - 1),
+        engine::LATENCY_US.preset((0, 0)),
+        engine::DISK_US.preset((disk_us, disk_us)),
     ];
     let (n2, until_us) = (NodeId::server(2), CRASHES_PER_TRIAL * mtbf_us);
     let (mut crashes, mut at_us) = (Vec::new(), WARM_UP_US);

@@ -14,9 +14,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::recovery::RecoveryNode;
+use faultscope_framework::without;
+use faultscope_protocol::recovery::{CheckpointMethod, RecoveryNode, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -45,32 +45,25 @@ const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1;@1600000re
 /// Counterexample: n1 rolls back its transfers, but the receivers keep the money.
 const ORPHAN_RUN: &str = "recovery:half-restored;r1;s2;@1270000crash.n1;@1370000restart.n1";
 
-const COORDINATED: VariantRow<RecoveryModel> = VariantRow {
-    info: &variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[],
-    model: RecoveryModel,
-};
+const COORDINATED: VariantRow<RecoveryModel> =
+    variant::COORDINATED.correct(ASSUMPTIONS, CLAIMS).row(RecoveryModel);
 
 const VARIANTS: &[&dyn Variant] = &[
     &COORDINATED,
-    &VariantRow {
-        info: &variant::CHANDY_LAMPORT.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::METHOD.key, setting::Method::Markers.id())],
-        model: RecoveryModel,
-    },
-    &VariantRow {
-        info: &variant::MESSAGE_LOG.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::METHOD.key, setting::Method::Log.id())],
-        model: RecoveryModel,
-    },
-    &VariantRow {
-        info: &variant::INDEPENDENT.naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS),
-        preset: &[(DISABLED_RULES_KEY, "together")],
-        model: RecoveryModel,
-    },
-    &VariantRow {
-        info: &variant::HALF_RESTORED.naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS),
-        preset: &[(DISABLED_RULES_KEY, "undo-orphans")],
-        model: RecoveryModel,
-    },
+    &variant::CHANDY_LAMPORT
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(RecoveryModel)
+        .preset(&[setting::METHOD.preset(CheckpointMethod::Markers)]),
+    &variant::MESSAGE_LOG
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(RecoveryModel)
+        .preset(&[setting::METHOD.preset(CheckpointMethod::Log)]),
+    &variant::INDEPENDENT
+        .naive(DOMINO_RUN, ASSUMPTIONS, CLAIMS)
+        .row(RecoveryModel)
+        .preset(&[without![Rule::Together]]),
+    &variant::HALF_RESTORED
+        .naive(ORPHAN_RUN, ASSUMPTIONS, CLAIMS)
+        .row(RecoveryModel)
+        .preset(&[without![Rule::UndoOrphans]]),
 ];

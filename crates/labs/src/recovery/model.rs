@@ -9,7 +9,7 @@ use faultscope_framework::lab::schema::{
     disabled_rules_setting, engine_settings,
 };
 use faultscope_framework::lab::{ClusterSpec, ConservedQuantity};
-use faultscope_protocol::recovery::{CheckpointMethod, Order, Params, RecoveryNode, Rule};
+use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::query::{branch, recoverable_account, storage};
@@ -19,7 +19,6 @@ use super::{Node, properties};
 /// The model of the rollback recovery protocol.
 pub(super) struct RecoveryModel;
 
-const MAX_COMMANDS: u64 = 1_000_000;
 const MAX_AMOUNT: u64 = 100;
 
 const AMOUNT: Argument =
@@ -58,15 +57,14 @@ impl LabModel for RecoveryModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::BRANCHES.number(2..=6, u64::from(defaults.branches)),
-            setting::METHOD.choice(),
-            setting::CLIENTS.number(0..=4, 3),
-            setting::COMMANDS.number(0..=MAX_COMMANDS, MAX_COMMANDS),
-            setting::INTERVAL_US.micros(defaults.interval_us),
-            setting::PATIENCE_US.micros(defaults.timeout_us),
-            setting::THINK_US.range((20_000, 60_000)),
+            setting::BRANCHES.schema(),
+            setting::METHOD.schema(),
+            setting::CLIENTS.schema(),
+            setting::COMMANDS.schema(),
+            setting::INTERVAL_US.schema(),
+            setting::PATIENCE_US.schema(),
+            setting::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((3_000, 8_000), (1_000, 2_000)));
@@ -74,29 +72,25 @@ impl LabModel for RecoveryModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<RecoveryNode> {
-        let branches = settings.number(setting::BRANCHES) as u16;
+        let branches = settings.read(setting::BRANCHES);
         let params = Params {
             without: settings.disabled_rule_mask(),
-            method: match settings.choice(setting::METHOD) {
-                setting::Method::Markers => CheckpointMethod::Markers,
-                setting::Method::Log => CheckpointMethod::Log,
-                _ => CheckpointMethod::TwoPhase,
-            },
+            method: settings.read(setting::METHOD),
             branches,
-            interval_us: settings.number(setting::INTERVAL_US),
-            timeout_us: settings.number(setting::PATIENCE_US),
+            interval_us: settings.read(setting::INTERVAL_US),
+            timeout_us: settings.read(setting::PATIENCE_US),
         };
         let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..15_000,
                 setting::THINK_US,
-                settings.number(setting::COMMANDS),
+                settings.read(setting::COMMANDS),
                 next_command,
             )),
             parse_command,
         };
-        ClusterSpec::new(&[(branches, 0)], settings.number(setting::CLIENTS) as u16, machine)
+        ClusterSpec::new(&[(branches, 0)], settings.read(setting::CLIENTS), machine)
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

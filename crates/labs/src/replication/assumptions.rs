@@ -3,6 +3,7 @@
 use faultscope_framework::lab::model::LabAssumptions;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_protocol::replication::{ConfirmLevel, ReplicationMode};
 use faultscope_sim::FaultKind;
 
 use super::model::ReplicationModel;
@@ -19,33 +20,32 @@ const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::OVERLAP,
         holds: |settings| {
-            let standbys = settings.number(setting::STANDBYS);
-            let confirmed =
-                settings.number(setting::WAIT_FOR).min(settings.number(setting::NAMED)).min(standbys);
-            confirmed + settings.number(setting::ASK).min(standbys) > standbys
+            let standbys = settings.read(setting::STANDBYS);
+            let confirmed = settings.read(setting::WAIT_FOR).min(settings.read(setting::NAMED)).min(standbys);
+            confirmed + settings.read(setting::ASK).min(standbys) > standbys
         },
     },
     SettingConstraint {
         description: strings::ON_DISK,
-        holds: |settings| settings.choice(setting::CONFIRM) != setting::Confirm::Written,
+        holds: |settings| settings.read(setting::CONFIRM) != ConfirmLevel::Written,
     },
     SettingConstraint {
         description: strings::TIMING,
         holds: |settings| {
-            settings.number(setting::DETECT_US) > settings.number(setting::PING_US) + settings.round_trip_us()
+            settings.read(setting::DETECT_US) > settings.read(setting::PING_US) + settings.round_trip_us()
         },
     },
     SettingConstraint {
         description: strings::STREAMED,
-        holds: |settings| settings.choice(setting::COPYING) == setting::Copying::Stream,
+        holds: |settings| settings.read(setting::COPYING) == ReplicationMode::Stream,
     },
 ];
 
 impl LabAssumptions for ReplicationModel {
     /// Allows time for a failover and for clients to find the new primary.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let failover_us = settings.number(setting::DETECT_US) + settings.number(setting::CLIENT_RETRY_US) * 5;
-        (failover_us + settings.number(setting::RESEND_US) * 5)
+        let failover_us = settings.read(setting::DETECT_US) + settings.read(setting::CLIENT_RETRY_US) * 5;
+        (failover_us + settings.read(setting::RESEND_US) * 5)
             .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
     }
 

@@ -14,9 +14,9 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::replication::Replication;
+use faultscope_framework::without;
+use faultscope_protocol::replication::{Replication, ReplicationMode, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -63,57 +63,45 @@ const FALSE_SUSPICION: &str = "replication:pull-copy;r1;s1;clients=1;operations=
     @4000000heal;@6000000crash.n1;@7000000restart.n1";
 
 /// One standby confirms each write, and a failover consults all of them.
-static QUORUM_ACK: VariantRow<ReplicationModel> = VariantRow {
-    info: &variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[],
-    model: ReplicationModel,
-};
+static QUORUM_ACK: VariantRow<ReplicationModel> =
+    variant::QUORUM_ACK.correct(ASSUMPTIONS, CLAIMS).row(ReplicationModel);
 
 /// Writes are acknowledged without confirmation.
-static ASYNC: VariantRow<ReplicationModel> = VariantRow {
-    info: &variant::ASYNC.naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: &[(setting::WAIT_FOR.key, "0")],
-    model: ReplicationModel,
-};
+static ASYNC: VariantRow<ReplicationModel> = variant::ASYNC
+    .naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"])
+    .row(ReplicationModel)
+    .preset(&[setting::WAIT_FOR.preset(0)]);
 
 /// One standby confirms each write, unless the primary times out.
-static SEMI_SYNC: VariantRow<ReplicationModel> = VariantRow {
-    info: &variant::SEMI_SYNC.naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"]),
-    preset: &[(setting::STANDBYS.key, "1"), (setting::ASK.key, "1"), (DISABLED_RULES_KEY, "keep-waiting")],
-    model: ReplicationModel,
-};
+static SEMI_SYNC: VariantRow<ReplicationModel> = variant::SEMI_SYNC
+    .naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"])
+    .row(ReplicationModel)
+    .preset(&[setting::STANDBYS.preset(1), setting::ASK.preset(1), without![Rule::KeepWaiting]]);
 
 /// Asynchronous replication without fencing of the old primary.
-static NO_FENCING: VariantRow<ReplicationModel> = VariantRow {
-    info: &variant::NO_FENCING.naive(
-        TWO_WRITERS,
-        ASSUMPTIONS,
-        &["one-writer", "acknowledged-survive", "log-prefix"],
-    ),
-    preset: &[(setting::WAIT_FOR.key, "0"), (DISABLED_RULES_KEY, "fence")],
-    model: ReplicationModel,
-};
+static NO_FENCING: VariantRow<ReplicationModel> = variant::NO_FENCING
+    .naive(TWO_WRITERS, ASSUMPTIONS, &["one-writer", "acknowledged-survive", "log-prefix"])
+    .row(ReplicationModel)
+    .preset(&[setting::WAIT_FOR.preset(0), without![Rule::Fence]]);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &QUORUM_ACK,
-    &VariantRow {
-        info: &variant::SYNC.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::WAIT_FOR.key, "4"), (setting::ASK.key, "1")],
-        model: ReplicationModel,
-    },
+    &variant::SYNC
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(ReplicationModel)
+        .preset(&[setting::WAIT_FOR.preset(4), setting::ASK.preset(1)]),
     &ASYNC,
     &SEMI_SYNC,
     &NO_FENCING,
-    &VariantRow {
-        info: &variant::PULL_COPY.naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"]),
-        preset: &[
-            (setting::WAIT_FOR.key, "0"),
-            (setting::COPYING.key, setting::Copying::Pull.id()),
-            (DISABLED_RULES_KEY, "pull-again"),
-        ],
-        model: ReplicationModel,
-    },
+    &variant::PULL_COPY
+        .naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"])
+        .row(ReplicationModel)
+        .preset(&[
+            setting::WAIT_FOR.preset(0),
+            setting::COPYING.preset(ReplicationMode::Pull),
+            without![Rule::PullAgain],
+        ]),
 ];
 
 const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "primary-reads", "caught-up"];

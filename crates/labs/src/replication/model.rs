@@ -8,11 +8,11 @@ use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::replication::{
-    Command, ConfirmLevel, MANAGER, Params, Replication, ReplicationMode, Reply, Rule, SERVER,
+    Command, MANAGER, Params, Replication, ReplicationMode, Reply, Rule, SERVER,
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
@@ -57,26 +57,25 @@ impl LabModel for ReplicationModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::STANDBYS.number(1..=4, 2),
-            setting::WAIT_FOR.number(0..=4, 1),
-            setting::NAMED.number(1..=4, 4),
-            setting::CONFIRM.choice(),
-            setting::ASK.number(1..=4, 2),
-            setting::COPYING.choice(),
-            setting::CLIENTS.number(0..=3, 2),
-            setting::OPERATIONS.number(0..=1_000_000, 1_000_000),
-            setting::THINK_US.range((20_000, 60_000)),
-            setting::APPLY_US.micros(defaults.apply_us).within(100..=MAX_DURATION_US),
-            setting::BUSY_ONE_IN.number(0..=1_000, 0),
-            setting::DETECT_US.micros(defaults.detect_us),
-            setting::PING_US.micros(defaults.ping_us),
-            setting::DEGRADE_US.micros(defaults.degrade_us),
-            setting::DEMOTE_US.micros(defaults.demote_us),
-            setting::PULL_US.micros(defaults.pull_us),
-            setting::RESEND_US.micros(defaults.resend_us),
-            setting::CLIENT_RETRY_US.micros(defaults.client_retry_us),
+            setting::STANDBYS.schema(),
+            setting::WAIT_FOR.schema(),
+            setting::NAMED.schema(),
+            setting::CONFIRM.schema(),
+            setting::ASK.schema(),
+            setting::COPYING.schema(),
+            setting::CLIENTS.schema(),
+            setting::OPERATIONS.schema(),
+            setting::THINK_US.schema(),
+            setting::APPLY_US.schema(),
+            setting::BUSY_ONE_IN.schema(),
+            setting::DETECT_US.schema(),
+            setting::PING_US.schema(),
+            setting::DEGRADE_US.schema(),
+            setting::DEMOTE_US.schema(),
+            setting::PULL_US.schema(),
+            setting::RESEND_US.schema(),
+            setting::CLIENT_RETRY_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((2_000, 5_000), (1_000, 2_000)));
@@ -91,16 +90,12 @@ impl LabModel for ReplicationModel {
             workload: Some(settings.workload(
                 20_000..60_000,
                 setting::THINK_US,
-                settings.number(setting::OPERATIONS),
+                settings.read(setting::OPERATIONS),
                 next_command,
             )),
             parse_command,
         };
-        ClusterSpec::new(
-            &[(servers, SERVER), (1, MANAGER)],
-            settings.number(setting::CLIENTS) as u16,
-            machine,
-        )
+        ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.read(setting::CLIENTS), machine)
     }
 
     /// Explains a stall: there is no primary, or it cannot reach enough standbys.
@@ -129,11 +124,11 @@ impl LabModel for ReplicationModel {
     }
 
     fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
-        if key == setting::PULL_US.key && settings.choice(setting::COPYING) != setting::Copying::Pull {
+        if key == setting::PULL_US.key && settings.read(setting::COPYING) != ReplicationMode::Pull {
             return Some(setting::COPYING.key);
         }
         let is_capped = key == setting::WAIT_FOR.key
-            && settings.number(setting::WAIT_FOR) > settings.number(setting::STANDBYS);
+            && settings.read(setting::WAIT_FOR) > settings.read(setting::STANDBYS);
         is_capped.then_some(setting::STANDBYS.key)
     }
 
@@ -145,28 +140,20 @@ impl LabModel for ReplicationModel {
 fn params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        standbys: settings.number(setting::STANDBYS) as u16,
-        wait_for: settings.number(setting::WAIT_FOR) as u16,
-        sync_candidates: settings.number(setting::NAMED) as u16,
-        confirm: match settings.choice(setting::CONFIRM) {
-            setting::Confirm::Written => ConfirmLevel::Written,
-            setting::Confirm::Applied => ConfirmLevel::Applied,
-            _ => ConfirmLevel::Flushed,
-        },
-        ask: settings.number(setting::ASK) as u16,
-        mode: if settings.choice(setting::COPYING) == setting::Copying::Pull {
-            ReplicationMode::Pull
-        } else {
-            ReplicationMode::Stream
-        },
-        apply_us: settings.number(setting::APPLY_US),
-        busy_one_in: settings.number(setting::BUSY_ONE_IN) as u32,
-        degrade_us: settings.number(setting::DEGRADE_US),
-        resend_us: settings.number(setting::RESEND_US),
-        pull_us: settings.number(setting::PULL_US),
-        ping_us: settings.number(setting::PING_US),
-        detect_us: settings.number(setting::DETECT_US),
-        demote_us: settings.number(setting::DEMOTE_US),
-        client_retry_us: settings.number(setting::CLIENT_RETRY_US),
+        standbys: settings.read(setting::STANDBYS),
+        wait_for: settings.read(setting::WAIT_FOR),
+        sync_candidates: settings.read(setting::NAMED),
+        confirm: settings.read(setting::CONFIRM),
+        ask: settings.read(setting::ASK),
+        mode: settings.read(setting::COPYING),
+        apply_us: settings.read(setting::APPLY_US),
+        busy_one_in: settings.read(setting::BUSY_ONE_IN),
+        degrade_us: settings.read(setting::DEGRADE_US),
+        resend_us: settings.read(setting::RESEND_US),
+        pull_us: settings.read(setting::PULL_US),
+        ping_us: settings.read(setting::PING_US),
+        detect_us: settings.read(setting::DETECT_US),
+        demote_us: settings.read(setting::DEMOTE_US),
+        client_retry_us: settings.read(setting::CLIENT_RETRY_US),
     }
 }

@@ -20,7 +20,7 @@ use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let timeout_us = settings.number(setting::PULL_US) * 2 + settings.number(setting::RESEND_US) * 5;
+    let timeout_us = settings.read(setting::PULL_US) * 2 + settings.read(setting::RESEND_US) * 5;
     let lag = LagMonitor { has_held: false, timeout_us, targets: VecMap::new() };
     vec![
         Property::new(

@@ -1,6 +1,8 @@
 //! Localised strings generated from `replication.i18n`.
 
-use faultscope_protocol::replication::{Command, Message, Note, Record, Reply};
+use faultscope_protocol::replication::{
+    Command, ConfirmLevel, Message, Note, Params, Record, ReplicationMode, Reply,
+};
 
 include!(concat!(env!("OUT_DIR"), "/replication/replication.rs"));
 

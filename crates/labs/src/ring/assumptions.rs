@@ -18,11 +18,12 @@ impl LabAssumptions for RingModel {
     /// Allows time for the scheduled changes, which are not faults, and for migration at one batch per round
     /// trip. The largest share is assumed to be twice the mean.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let copies = settings.number(setting::KEYS) * settings.number(setting::REPLICATION_FACTOR);
-        let batches =
-            2 * copies / (settings.number(setting::NODES) * settings.number(setting::BATCH_KEYS)) + 1;
-        let changes_us =
-            settings.number(setting::JOIN_AFTER_US).max(settings.number(setting::LEAVE_AFTER_US));
+        let copies =
+            u64::from(settings.read(setting::KEYS)) * u64::from(settings.read(setting::REPLICATION_FACTOR));
+        let batches = 2 * copies
+            / (u64::from(settings.read(setting::NODES)) * u64::from(settings.read(setting::BATCH_KEYS)))
+            + 1;
+        let changes_us = settings.read(setting::JOIN_AFTER_US).max(settings.read(setting::LEAVE_AFTER_US));
         changes_us + batches * settings.round_trip_us()
     }
 
@@ -30,7 +31,9 @@ impl LabAssumptions for RingModel {
         &[CommandConstraint {
             command: command_name::REMOVE,
             description: strings::REMOVALS_BELOW_REPLICAS,
-            holds: |settings, uses| (uses.len() as u64) < settings.number(setting::REPLICATION_FACTOR),
+            holds: |settings, uses| {
+                (uses.len() as u64) < u64::from(settings.read(setting::REPLICATION_FACTOR))
+            },
         }]
     }
 }

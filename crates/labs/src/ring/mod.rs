@@ -11,10 +11,11 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
+use faultscope_framework::lab::schema::Preset;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::ring::Ring;
+use faultscope_framework::without;
 use faultscope_protocol::ring::placement::Algorithm;
+use faultscope_protocol::ring::{Ring, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -59,78 +60,51 @@ const VIOLATED_CLAIMS: &[&str] = &["one-owner", "only-what-must", "no-miss"];
 const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after_us=0;@200000do.n2.leave";
 
 /// A preset that schedules the leave before the join, so that the leaving server is still the last one.
-const LAST_LEAVES_FIRST: &[(&str, &str)] =
-    &[(setting::JOIN_AFTER_US.key, "4000000"), (setting::LEAVE_AFTER_US.key, "400000")];
+const LAST_LEAVES_FIRST: &[Preset] =
+    &[setting::JOIN_AFTER_US.preset(4_000_000), setting::LEAVE_AFTER_US.preset(400_000)];
 
 /// A ring that identifies servers by name.
-static RING: VariantRow<RingModel> = VariantRow {
-    info: &variant::RING.correct(ASSUMPTIONS, CLAIMS),
-    preset: &[],
-    model: RingModel { algorithm: Algorithm::Ring },
-};
+static RING: VariantRow<RingModel> =
+    variant::RING.correct(ASSUMPTIONS, CLAIMS).row(RingModel { algorithm: Algorithm::Ring });
 
 /// A ring that identifies servers by list position.
-static BY_POSITION: VariantRow<RingModel> = VariantRow {
-    info: &variant::BY_POSITION.naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS),
-    preset: &[],
-    model: RingModel { algorithm: Algorithm::ByPosition },
-};
+static BY_POSITION: VariantRow<RingModel> = variant::BY_POSITION
+    .naive(SERVER_REMOVED, ASSUMPTIONS, VIOLATED_CLAIMS)
+    .row(RingModel { algorithm: Algorithm::ByPosition });
 
 /// A ring whose unmixed hash clusters keys.
-static UNMIXED: VariantRow<RingModel> = VariantRow {
-    info: &variant::UNMIXED.naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"]),
-    preset: &[(setting::BOUND_PERCENT.key, "200")],
-    model: RingModel { algorithm: Algorithm::Unmixed },
-};
+static UNMIXED: VariantRow<RingModel> = variant::UNMIXED
+    .naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"])
+    .row(RingModel { algorithm: Algorithm::Unmixed })
+    .preset(&[setting::BOUND_PERCENT.preset(200)]);
 
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &RING,
-    &VariantRow {
-        info: &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::Ketama },
-    },
-    &VariantRow {
-        info: &variant::JUMP.correct(ASSUMPTIONS, CLAIMS),
-        preset: LAST_LEAVES_FIRST,
-        model: RingModel { algorithm: Algorithm::Jump },
-    },
-    &VariantRow {
-        info: &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::Rendezvous },
-    },
-    &VariantRow {
-        info: &variant::BOUNDED_LOAD.correct(ASSUMPTIONS, BOUNDED_CLAIMS),
-        preset: &[(setting::REPLICATION_FACTOR.key, "1")],
-        model: RingModel { algorithm: Algorithm::BoundedLoad },
-    },
-    &VariantRow {
-        info: &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::Slots },
-    },
-    &VariantRow {
-        info: &variant::MOD_N.naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::ModN },
-    },
-    &VariantRow {
-        info: &variant::MOD_360.naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::Mod360 },
-    },
-    &VariantRow {
-        info: &variant::OFF_BY_RING.naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS),
-        preset: &[],
-        model: RingModel { algorithm: Algorithm::OffByRing },
-    },
+    &variant::KETAMA.correct(ASSUMPTIONS, CLAIMS).row(RingModel { algorithm: Algorithm::Ketama }),
+    &variant::JUMP
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(RingModel { algorithm: Algorithm::Jump })
+        .preset(LAST_LEAVES_FIRST),
+    &variant::RENDEZVOUS.correct(ASSUMPTIONS, CLAIMS).row(RingModel { algorithm: Algorithm::Rendezvous }),
+    &variant::BOUNDED_LOAD
+        .correct(ASSUMPTIONS, BOUNDED_CLAIMS)
+        .row(RingModel { algorithm: Algorithm::BoundedLoad })
+        .preset(&[setting::REPLICATION_FACTOR.preset(1)]),
+    &variant::SLOTS.correct(ASSUMPTIONS, CLAIMS).row(RingModel { algorithm: Algorithm::Slots }),
+    &variant::MOD_N
+        .naive("ring:mod-n;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS)
+        .row(RingModel { algorithm: Algorithm::ModN }),
+    &variant::MOD_360
+        .naive("ring:mod-360;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS)
+        .row(RingModel { algorithm: Algorithm::Mod360 }),
+    &variant::OFF_BY_RING
+        .naive("ring:off-by-ring;r1;s2", ASSUMPTIONS, VIOLATED_CLAIMS)
+        .row(RingModel { algorithm: Algorithm::OffByRing }),
     &BY_POSITION,
     &UNMIXED,
-    &VariantRow {
-        info: &variant::NEXT_POINTS.naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"]),
-        preset: &[(DISABLED_RULES_KEY, "distinct-nodes")],
-        model: RingModel { algorithm: Algorithm::Ring },
-    },
+    &variant::NEXT_POINTS
+        .naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"])
+        .row(RingModel { algorithm: Algorithm::Ring })
+        .preset(&[without![Rule::DistinctNodes]]),
 ];

@@ -10,10 +10,10 @@ use faultscope_framework::lab::experiment::ProductPreset;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{LabModel, TypedCluster, VariantRow};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
-use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme, Proxy};
+use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, KEY_NAMES, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError, Property, TypedFactory};
 
@@ -32,9 +32,6 @@ pub(super) const COORDINATOR: u8 = 1;
 const MAX_SERVERS: usize = 12;
 /// The number of keys that the workload writes, kept small to bound the monitors' state.
 const WRITTEN_KEYS: u32 = 64;
-
-/// The maximum number of words in the lookup field.
-const MAX_LOOKUP_WORDS: u64 = 12;
 
 pub(super) struct RingModel {
     pub(super) algorithm: Algorithm,
@@ -111,37 +108,21 @@ fn slow_workload() -> ClientWorkload<Ring> {
 
 impl RingModel {
     pub(super) fn params(&self, settings: &Settings) -> Params {
-        // The schema keeps every value far below 2³².
         Params {
             algorithm: self.algorithm,
-            virtual_nodes: if self.algorithm.has_virtual_nodes() {
-                settings.number(setting::VIRTUAL_NODES) as u32
-            } else {
-                Params::default().virtual_nodes
-            },
-            hashed_keys: self.algorithm == Algorithm::ModN
-                && settings.choice(setting::KEYS_ARE) == setting::KeysAre::Hashed,
-            bound_percent: if has_load_bound(self.algorithm) {
-                settings.number(setting::BOUND_PERCENT) as u32
-            } else {
-                Params::default().bound_percent
-            },
-            proxy: if self.algorithm.supports_proxy() {
-                let name = settings.choice(setting::PROXY).id();
-                Proxy::ALL.into_iter().find(|proxy| proxy.name() == name).unwrap_or_default()
-            } else {
-                Proxy::None
-            },
-            replication_factor: settings.number(setting::REPLICATION_FACTOR) as u32,
-            keys: settings.number(setting::KEYS) as u32,
-            named_keys: settings.choice(setting::KEY_NAMES) == setting::KeyNames::Words,
-            named_servers: settings.choice(setting::SERVER_NAMES) == setting::ServerNames::Hosts,
-            batch_keys: settings.number(setting::BATCH_KEYS) as u32,
-            retry_us: settings.number(setting::RETRY_US),
-            tries: Params::default().tries,
-            members: settings.number(setting::NODES) as u32,
-            join_after_us: settings.number(setting::JOIN_AFTER_US),
-            leave_after_us: settings.number(setting::LEAVE_AFTER_US),
+            virtual_nodes: settings.read(setting::VIRTUAL_NODES),
+            hashed_keys: settings.read(setting::HASHED_KEYS),
+            bound_percent: settings.read(setting::BOUND_PERCENT),
+            proxy: settings.read(setting::PROXY),
+            replication_factor: settings.read(setting::REPLICATION_FACTOR),
+            keys: settings.read(setting::KEYS),
+            named_keys: settings.read(setting::NAMED_KEYS),
+            named_servers: settings.read(setting::NAMED_SERVERS),
+            batch_keys: settings.read(setting::BATCH_KEYS),
+            retry_us: settings.read(setting::RETRY_US),
+            members: settings.read(setting::NODES),
+            join_after_us: settings.read(setting::JOIN_AFTER_US),
+            leave_after_us: settings.read(setting::LEAVE_AFTER_US),
             without: settings.disabled_rule_mask(),
             ..Params::default()
         }
@@ -154,33 +135,32 @@ impl LabModel for RingModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = vec![setting::NODES.number(2..=8, 7), setting::SERVER_NAMES.choice()];
+        let mut settings = vec![setting::NODES.schema(), setting::NAMED_SERVERS.schema()];
         if self.algorithm.has_virtual_nodes() {
-            settings.push(setting::VIRTUAL_NODES.number(1..=200, 10));
+            settings.push(setting::VIRTUAL_NODES.schema());
         }
         if self.algorithm.supports_proxy() {
-            settings.push(setting::PROXY.choice());
+            settings.push(setting::PROXY.schema());
         }
         if has_load_bound(self.algorithm) {
-            settings
-                .push(setting::BOUND_PERCENT.number(101..=400, u64::from(Params::default().bound_percent)));
+            settings.push(setting::BOUND_PERCENT.schema());
         }
-        settings.push(setting::REPLICATION_FACTOR.number(1..=3, 2).at_most(setting::NODES));
-        settings.extend([setting::KEYS.number(12..=10_000, 2_000), setting::KEY_NAMES.choice()]);
+        settings.push(setting::REPLICATION_FACTOR.schema());
+        settings.extend([setting::KEYS.schema(), setting::NAMED_KEYS.schema()]);
         if self.algorithm == Algorithm::ModN {
-            settings.push(setting::KEYS_ARE.choice());
+            settings.push(setting::HASHED_KEYS.schema());
         }
-        settings.push(setting::LOOK_UP.verbatim_text(MAX_LOOKUP_WORDS));
+        settings.push(setting::LOOK_UP.schema());
         if has_ring(self.algorithm) {
-            settings.push(setting::COMPARE.choice());
+            settings.push(setting::COMPARE.schema());
         }
         settings.extend([
-            setting::CLIENTS.number(1..=2, 2),
-            setting::READS.choice(),
-            setting::JOIN_AFTER_US.micros(400_000).within(0..=MAX_DURATION_US),
-            setting::LEAVE_AFTER_US.micros(4_000_000).within(0..=MAX_DURATION_US),
-            setting::BATCH_KEYS.number(1..=1_000, 8),
-            setting::RETRY_US.micros(150_000).within(10_000..=5_000_000),
+            setting::CLIENTS.schema(),
+            setting::READS.schema(),
+            setting::JOIN_AFTER_US.schema(),
+            setting::LEAVE_AFTER_US.schema(),
+            setting::BATCH_KEYS.schema(),
+            setting::RETRY_US.schema(),
         ]);
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((8_000, 20_000), (0, 2_000)));
@@ -190,15 +170,15 @@ impl LabModel for RingModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Ring> {
         let params = self.params(settings);
         let spares = u16::from(params.join_after_us > 0);
-        let roles = [(1, COORDINATOR), (settings.number(setting::NODES) as u16 + spares - 1, STORE)];
-        let workload = match settings.choice(setting::READS) {
+        let roles = [(1, COORDINATOR), (params.members as u16 + spares - 1, STORE)];
+        let workload = match settings.read(setting::READS) {
             setting::Reads::Spread => Some(default_workload()),
             setting::Reads::Hot => Some(hot_key_workload()),
             setting::Reads::Slow => Some(slow_workload()),
             setting::Reads::None => None,
         };
         let machine = TypedFactory { params: Arc::new(params), workload, parse_command };
-        let cluster = ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, machine);
+        let cluster = ClusterSpec::new(&roles, settings.read(setting::CLIENTS), machine);
         ClusterSpec { max_servers: MAX_SERVERS, writeback_delay_us: 0, ..cluster }
     }
 

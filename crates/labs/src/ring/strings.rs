@@ -1,7 +1,8 @@
 //! Localised strings generated from `ring.i18n`, and their formatting helpers.
 
+use faultscope_protocol::ring::placement::Proxy;
 use faultscope_protocol::ring::{
-    ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
+    ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name, placement,
 };
 
 use super::query::MemberStatus;

@@ -26,24 +26,24 @@ pub(super) const OUTBOX_ASSUMPTIONS: Assumptions =
 impl LabAssumptions for SagaModel {
     /// Allows for a rollback, which visits every service twice, with a retry at each step.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        let steps = 2 * (settings.number(setting::SELLERS) + 2);
-        (2 * steps * (settings.number(setting::RETRY_US) + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
+        let steps = 2 * (u64::from(settings.read(setting::SELLERS)) + 2);
+        (2 * steps * (settings.read(setting::RETRY_US) + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
         match self.style {
             CoordinationStyle::Tcc => &[SettingConstraint {
                 description: strings::LONG_TRY_TIMEOUT,
-                holds: |settings| settings.number(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
+                holds: |settings| settings.read(setting::TRY_TIMEOUT_US) > settings.round_trip_us(),
             }],
             CoordinationStyle::Outbox => &[
                 SettingConstraint {
                     description: strings::ENOUGH_SEATS,
-                    holds: |settings| settings.number(setting::SEATS) >= affordable_trips(settings),
+                    holds: |settings| settings.read(setting::SEATS) >= affordable_trips(settings),
                 },
                 SettingConstraint {
                     description: strings::ENOUGH_ROOMS,
-                    holds: |settings| settings.number(setting::ROOMS) >= affordable_trips(settings),
+                    holds: |settings| settings.read(setting::ROOMS) >= affordable_trips(settings),
                 },
             ],
             CoordinationStyle::Orchestrated | CoordinationStyle::Choreographed => &[],
@@ -67,6 +67,6 @@ impl LabAssumptions for SagaModel {
     }
 }
 
-fn affordable_trips(settings: &Settings) -> u64 {
-    settings.number(setting::MONEY) / price(settings.number(setting::SELLERS) as u16) as u64
+fn affordable_trips(settings: &Settings) -> i32 {
+    settings.read(setting::MONEY) / price(settings.read(setting::SELLERS))
 }

@@ -13,6 +13,8 @@ use super::VARIANTS;
 use super::strings::setting as lab_setting;
 
 mod strings {
+    use faultscope_protocol::saga::Params;
+
     include!(concat!(env!("OUT_DIR"), "/saga/experiments.rs"));
 }
 
@@ -21,9 +23,9 @@ const DELAY_US: u64 = 10_000;
 /// Measures the time from command to reply in a fault-free run.
 pub(super) static LATENCY: Experiment = experiment::SAGA_LATENCY.build(
     2,
-    || vec![setting::SELLERS.number(1..=4, 2)],
+    || vec![setting::SELLERS.schema()],
     |settings| {
-        let sellers = settings.number(setting::SELLERS);
+        let sellers = u64::from(settings.read(setting::SELLERS));
         let services = sellers + 1;
         let variants =
             [("orchestrated", 2 * services + 2), ("choreographed", services + 3), ("tcc", 6), ("outbox", 4)];
@@ -40,13 +42,12 @@ fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
         trial: Box::new(move |seed| {
             let variant = VARIANTS.iter().find(|variant| variant.info().id == id);
             let Some(&variant) = variant else { return TrialSample::Discarded };
-            let fixed_latency = format!("{DELAY_US}-{DELAY_US}");
             let overrides = [
-                (lab_setting::SELLERS.key, sellers.to_string()),
-                (lab_setting::CLIENTS.key, "1".to_owned()),
-                (lab_setting::ORDERS.key, "0".to_owned()),
-                (engine::LATENCY_US.key, fixed_latency),
-                (engine::DISK_US.key, "0-0".to_owned()),
+                lab_setting::SELLERS.preset(sellers as u16),
+                lab_setting::CLIENTS.preset(1),
+                lab_setting::ORDERS.preset(0),
+                engine::LATENCY_US.preset((DELAY_US, DELAY_US)),
+                engine::DISK_US.preset((0, 0)),
             ];
             let book = Action::Command { node: NodeId::client(1), tokens: vec!["book".to_owned()] };
             let mut run = trial_run(variant, &overrides, seed, vec![after_boots(sellers + 3, 0, book)]);

@@ -13,10 +13,9 @@ mod strings;
 mod tests;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_framework::lab::{Lab, Variant};
-use faultscope_protocol::saga::{CoordinationStyle, Saga};
+use faultscope_framework::without;
+use faultscope_protocol::saga::{CoordinationStyle, Rule, Saga};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, OUTBOX_ASSUMPTIONS};
@@ -50,43 +49,27 @@ const LOST_EVENT_RUN: &str = "saga:dual-write;r1;s1;@500000cut.n3;@700000heal";
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
-    &VariantRow {
-        info: &variant::ORCHESTRATED.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: SagaModel { style: CoordinationStyle::Orchestrated },
-    },
-    &VariantRow {
-        info: &variant::CHOREOGRAPHED.correct(ASSUMPTIONS, CLAIMS),
-        preset: &[],
-        model: SagaModel { style: CoordinationStyle::Choreographed },
-    },
-    &VariantRow {
-        info: &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS),
-        preset: &[],
-        model: SagaModel { style: CoordinationStyle::Tcc },
-    },
-    &VariantRow {
-        info: &variant::OUTBOX.correct(OUTBOX_ASSUMPTIONS, CLAIMS),
-        preset: &[(setting::ROOMS.key, "3")],
-        model: SagaModel { style: CoordinationStyle::Outbox },
-    },
-    &VariantRow {
-        info: &variant::NO_IDEMPOTENCE.naive(
-            DUPLICATE_REQUEST_RUN,
-            ASSUMPTIONS,
-            &["money-conserved", "all-or-nothing"],
-        ),
-        preset: &[(DISABLED_RULES_KEY, "idempotence")],
-        model: SagaModel { style: CoordinationStyle::Orchestrated },
-    },
-    &VariantRow {
-        info: &variant::DUAL_WRITE.naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"]),
-        preset: &[(DISABLED_RULES_KEY, "outbox")],
-        model: SagaModel { style: CoordinationStyle::Choreographed },
-    },
-    &VariantRow {
-        info: &variant::SUSPENDED_TRY.naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"]),
-        preset: &[(DISABLED_RULES_KEY, "late-try")],
-        model: SagaModel { style: CoordinationStyle::Tcc },
-    },
+    &variant::ORCHESTRATED
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(SagaModel { style: CoordinationStyle::Orchestrated }),
+    &variant::CHOREOGRAPHED
+        .correct(ASSUMPTIONS, CLAIMS)
+        .row(SagaModel { style: CoordinationStyle::Choreographed }),
+    &variant::TCC.correct(ASSUMPTIONS, TCC_CLAIMS).row(SagaModel { style: CoordinationStyle::Tcc }),
+    &variant::OUTBOX
+        .correct(OUTBOX_ASSUMPTIONS, CLAIMS)
+        .row(SagaModel { style: CoordinationStyle::Outbox })
+        .preset(&[setting::ROOMS.preset(3)]),
+    &variant::NO_IDEMPOTENCE
+        .naive(DUPLICATE_REQUEST_RUN, ASSUMPTIONS, &["money-conserved", "all-or-nothing"])
+        .row(SagaModel { style: CoordinationStyle::Orchestrated })
+        .preset(&[without![Rule::Idempotence]]),
+    &variant::DUAL_WRITE
+        .naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"])
+        .row(SagaModel { style: CoordinationStyle::Choreographed })
+        .preset(&[without![Rule::Outbox]]),
+    &variant::SUSPENDED_TRY
+        .naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"])
+        .row(SagaModel { style: CoordinationStyle::Tcc })
+        .preset(&[without![Rule::LateTry]]),
 ];

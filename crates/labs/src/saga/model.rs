@@ -7,7 +7,7 @@ use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabAssumptions, LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::saga::{Command, CoordinationStyle, ORDERS, PAYMENT, Params, Rule, SELLER, Saga};
@@ -20,7 +20,7 @@ pub(super) struct SagaModel {
     pub(super) style: CoordinationStyle,
 }
 
-const MAX_STOCK: u64 = 99;
+pub(super) const MAX_STOCK: u64 = 99;
 
 const STOCK_ARGUMENTS: &[Argument] =
     &[argument::COUNT.argument(ArgumentKind::Number { min: 0, max: MAX_STOCK, default: 0 })];
@@ -57,22 +57,21 @@ impl LabModel for SagaModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::SELLERS.number(1..=4, u64::from(defaults.sellers)),
-            setting::MONEY.number(0..=1_000_000, defaults.money as u64),
-            setting::SEATS.number(0..=MAX_STOCK, defaults.seats as u64),
-            setting::ROOMS.number(0..=MAX_STOCK, defaults.rooms as u64),
-            setting::CLIENTS.number(0..=4, 3),
-            setting::ORDERS.number(0..=1_000_000, 1_000_000),
-            setting::THINK_US.range((10_000, 40_000)),
-            setting::RETRY_US.micros(defaults.retry_us),
+            setting::SELLERS.schema(),
+            setting::MONEY.schema(),
+            setting::SEATS.schema(),
+            setting::ROOMS.schema(),
+            setting::CLIENTS.schema(),
+            setting::ORDERS.schema(),
+            setting::THINK_US.schema(),
+            setting::RETRY_US.schema(),
         ];
         if self.style == CoordinationStyle::Tcc {
-            settings.push(setting::TRY_TIMEOUT_US.micros(defaults.try_timeout_us));
+            settings.push(setting::TRY_TIMEOUT_US.schema());
         }
         if self.style == CoordinationStyle::Orchestrated {
-            settings.push(setting::STEP_TIMEOUT_US.micros(0).within(0..=MAX_DURATION_US));
+            settings.push(setting::STEP_TIMEOUT_US.schema());
         }
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((5_000, 15_000), (1_000, 3_000)));
@@ -80,39 +79,31 @@ impl LabModel for SagaModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Saga> {
-        let defaults = Params::default();
-        let sellers = settings.number(setting::SELLERS) as u16;
+        let sellers = settings.read(setting::SELLERS);
         let params = Params {
             style: self.style,
             without: settings.disabled_rule_mask(),
             sellers,
-            money: settings.number(setting::MONEY) as i32,
-            seats: settings.number(setting::SEATS) as i32,
-            rooms: settings.number(setting::ROOMS) as i32,
-            retry_us: settings.number(setting::RETRY_US),
-            try_timeout_us: match self.style {
-                CoordinationStyle::Tcc => settings.number(setting::TRY_TIMEOUT_US),
-                _ => defaults.try_timeout_us,
-            },
-            step_timeout_us: match self.style {
-                CoordinationStyle::Orchestrated => {
-                    Some(settings.number(setting::STEP_TIMEOUT_US)).filter(|&timeout_us| timeout_us > 0)
-                }
-                _ => None,
-            },
+            money: settings.read(setting::MONEY),
+            seats: settings.read(setting::SEATS),
+            rooms: settings.read(setting::ROOMS),
+            retry_us: settings.read(setting::RETRY_US),
+            try_timeout_us: settings.read(setting::TRY_TIMEOUT_US),
+            step_timeout_us: Some(settings.read(setting::STEP_TIMEOUT_US))
+                .filter(|&timeout_us| timeout_us > 0),
         };
         let factory = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..25_000,
                 setting::THINK_US,
-                settings.number(setting::ORDERS),
+                settings.read(setting::ORDERS),
                 next_command,
             )),
             parse_command,
         };
         let roles = [(1, ORDERS), (1, PAYMENT), (sellers, SELLER)];
-        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+        ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {

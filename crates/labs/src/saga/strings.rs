@@ -1,6 +1,6 @@
 //! Localised strings generated from `saga.i18n`, and their formatting helpers.
 
-use faultscope_protocol::saga::{Command, Message, Note, Order, Reply, StepAction};
+use faultscope_protocol::saga::{Command, Message, Note, Order, Params, Reply, StepAction};
 
 include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));
 

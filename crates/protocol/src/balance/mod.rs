@@ -169,42 +169,45 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            algorithm: Algorithm::RoundRobin,
-            checks: HealthChecking::Active,
-            without: DisabledRules(0),
-            balancers: 1,
-            servers: 3,
-            first_weight: 1,
-            check_us: 150_000,
-            check_timeout_us: 20_000,
-            connect_only_checks: false,
-            fall: 3,
-            rise: 2,
-            max_fails: 3,
-            eject_us: 1_000_000,
-            ejects_for_errors: true,
-            slow_start_us: 0,
-            server_timeout_us: 200_000,
-            connect_us: 0,
-            retries: 1,
-            retries_accepted: true,
-            breaker: None,
-            breaker_open_us: 2_000_000,
-            client_timeout_us: 1_000_000,
-            workers: 4,
-            queue: 20,
-            service_us: 10_000,
-            slow_us: 3_000_000,
-            is_exponential: false,
-            advertise_us: 100_000,
-            lease_us: 600_000,
-            fetch_us: 200_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        algorithm: Algorithm::RoundRobin,
+        checks: HealthChecking::Active,
+        without: DisabledRules(0),
+        balancers: 1,
+        servers: 3,
+        first_weight: 1,
+        check_us: 150_000,
+        check_timeout_us: 20_000,
+        connect_only_checks: false,
+        fall: 3,
+        rise: 2,
+        max_fails: 3,
+        eject_us: 1_000_000,
+        ejects_for_errors: true,
+        slow_start_us: 0,
+        server_timeout_us: 200_000,
+        connect_us: 0,
+        retries: 1,
+        retries_accepted: true,
+        breaker: None,
+        breaker_open_us: 2_000_000,
+        client_timeout_us: 1_000_000,
+        workers: 4,
+        queue: 20,
+        service_us: 10_000,
+        slow_us: 3_000_000,
+        is_exponential: false,
+        advertise_us: 100_000,
+        lease_us: 600_000,
+        fetch_us: 200_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

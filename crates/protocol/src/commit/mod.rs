@@ -190,24 +190,27 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            variant: Variant::TwoPhase,
-            without: DisabledRules(0),
-            vote_timeout_us: 200_000,
-            retry_us: 200_000,
-            inquiry_us: 200_000,
-            prepare_work_us: 0,
-            accounts: 10,
-            initial_balance: 100,
-            begin_retry_us: 500_000,
-            begin_attempts: 10,
-            faults: 0,
-            begins_at: BeginRecipient::Coordinator,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        variant: Variant::TwoPhase,
+        without: DisabledRules(0),
+        vote_timeout_us: 250_000,
+        retry_us: 150_000,
+        inquiry_us: 120_000,
+        prepare_work_us: 4_000,
+        accounts: 8,
+        initial_balance: 100,
+        begin_retry_us: 500_000,
+        begin_attempts: 10,
+        faults: 0,
+        begins_at: BeginRecipient::Coordinator,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -104,23 +104,26 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            first: 1,
-            count: 3,
-            roots: &[],
-            election_timeout_us: (150_000, 300_000),
-            heartbeat_us: 50_000,
-            session_timeout_us: 600_000,
-            min_session_timeout_us: 0,
-            session_tick_us: 0,
-            ping_us: 150_000,
-            retry_us: 100_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        first: 1,
+        count: 3,
+        roots: &[],
+        election_timeout_us: (150_000, 300_000),
+        heartbeat_us: 50_000,
+        session_timeout_us: 600_000,
+        min_session_timeout_us: 0,
+        session_tick_us: 0,
+        ping_us: 150_000,
+        retry_us: 100_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -109,26 +109,29 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            method: DetectionMethod::Heartbeat,
-            without: DisabledRules(0),
-            interval_us: 200_000,
-            timeout_us: 600_000,
-            ack_us: 80_000,
-            misses: 3,
-            threshold: 80,
-            tick_us: 40_000,
-            deviation_us: 20_000,
-            pause_us: 200_000,
-            indirect_probes: 3,
-            suspicion_us: 800_000,
-            max_suspicion_us: 4_800_000,
-            gossip_us: 0,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        method: DetectionMethod::Heartbeat,
+        without: DisabledRules(0),
+        interval_us: 200_000,
+        timeout_us: 600_000,
+        ack_us: 80_000,
+        misses: 3,
+        threshold: 80,
+        tick_us: 40_000,
+        deviation_us: 20_000,
+        pause_us: 200_000,
+        indirect_probes: 3,
+        suspicion_us: 800_000,
+        max_suspicion_us: 4_800_000,
+        gossip_us: 0,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

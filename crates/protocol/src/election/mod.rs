@@ -163,21 +163,40 @@ impl Default for Params {
         Self {
             variant: Variant::RandomMax,
             without: DisabledRules(0),
-            participants: 5,
-            numbers: 10,
-            collect_us: 100_000,
-            start: StartMode::Elect,
-            order: RingOrder::Random,
-            heartbeat_us: 100_000,
-            detect_us: 350_000,
-            answer_us: 60_000,
-            coordinator_us: 200_000,
+            participants: Self::DEFAULT_PARTICIPANTS,
+            numbers: Self::DEFAULT_NUMBERS,
+            collect_us: Self::DEFAULT_COLLECT_US,
+            start: Self::DEFAULT_START,
+            order: Self::DEFAULT_ORDER,
+            heartbeat_us: Self::DEFAULT_HEARTBEAT_US,
+            detect_us: Self::DEFAULT_DETECT_US,
+            answer_us: Self::DEFAULT_ANSWER_US,
+            coordinator_us: Self::DEFAULT_COORDINATOR_US,
             service: Arc::new(coordination::Params { first: 6, roots: &[PARENT_PATH], ..Default::default() }),
         }
     }
 }
 
 impl Params {
+    /// The default of [`Params::participants`].
+    pub const DEFAULT_PARTICIPANTS: u16 = 5;
+    /// The default of [`Params::numbers`].
+    pub const DEFAULT_NUMBERS: u32 = 10;
+    /// The default of [`Params::collect_us`].
+    pub const DEFAULT_COLLECT_US: u64 = 100_000;
+    /// The default of [`Params::start`].
+    pub const DEFAULT_START: StartMode = StartMode::Elect;
+    /// The default of [`Params::order`].
+    pub const DEFAULT_ORDER: RingOrder = RingOrder::Random;
+    /// The default of [`Params::heartbeat_us`].
+    pub const DEFAULT_HEARTBEAT_US: u64 = 100_000;
+    /// The default of [`Params::detect_us`].
+    pub const DEFAULT_DETECT_US: u64 = 350_000;
+    /// The default of [`Params::answer_us`].
+    pub const DEFAULT_ANSWER_US: u64 = 60_000;
+    /// The default of [`Params::coordinator_us`].
+    pub const DEFAULT_COORDINATOR_US: u64 = 200_000;
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -94,20 +94,23 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            decider: FailoverTrigger::Machine,
-            heartbeat_us: 100_000,
-            detect_us: 500_000,
-            decide_us: 200_000,
-            start_us: 300_000,
-            ttl_us: 1_000_000,
-            client_retry_us: 200_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        decider: FailoverTrigger::Machine,
+        heartbeat_us: 100_000,
+        detect_us: 500_000,
+        decide_us: 200_000,
+        start_us: 300_000,
+        ttl_us: 1_000_000,
+        client_retry_us: 200_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -110,22 +110,25 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            console: None,
-            shops: 2,
-            stocks: 2,
-            check_us: 200_000,
-            check_timeout_us: 60_000,
-            hold: 3,
-            start_us: 400_000,
-            backoff_us: 100_000,
-            call_us: 40_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        console: None,
+        shops: 2,
+        stocks: 2,
+        check_us: 200_000,
+        check_timeout_us: 60_000,
+        hold: 3,
+        start_us: 400_000,
+        backoff_us: 100_000,
+        call_us: 40_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -162,17 +162,17 @@ impl Default for Params {
             without: DisabledRules(0),
             stores: 1,
             machines: 0,
-            ttl_us: 300_000,
-            drift_ppm: 10_000,
-            node_timeout_us: 50_000,
-            retry_us: 100_000,
-            backoff_us: (5_000, 25_000),
-            work_us: 5_000,
-            fences_reads: true,
-            fsync: Fsync::Always,
-            watches_all: false,
-            grace_us: 2_000_000,
-            lock_delay_us: 300_000,
+            ttl_us: Self::DEFAULT_TTL_US,
+            drift_ppm: Self::DEFAULT_DRIFT_PPM,
+            node_timeout_us: Self::DEFAULT_NODE_TIMEOUT_US,
+            retry_us: Self::DEFAULT_RETRY_US,
+            backoff_us: Self::DEFAULT_BACKOFF_US,
+            work_us: Self::DEFAULT_WORK_US,
+            fences_reads: Self::DEFAULT_FENCES_READS,
+            fsync: Self::DEFAULT_FSYNC,
+            watches_all: Self::DEFAULT_WATCHES_ALL,
+            grace_us: Self::DEFAULT_GRACE_US,
+            lock_delay_us: Self::DEFAULT_LOCK_DELAY_US,
             service: Arc::new(coordination::Params { first: 2, roots: &[LOCK_ROOT], ..Default::default() }),
         }
     }
@@ -182,6 +182,29 @@ impl Default for Params {
 const DRIFT_MARGIN_US: u64 = 2_000;
 
 impl Params {
+    /// The default of [`Params::ttl_us`].
+    pub const DEFAULT_TTL_US: u64 = 300_000;
+    /// The default of [`Params::drift_ppm`].
+    pub const DEFAULT_DRIFT_PPM: u64 = 10_000;
+    /// The default of [`Params::node_timeout_us`].
+    pub const DEFAULT_NODE_TIMEOUT_US: u64 = 50_000;
+    /// The default of [`Params::retry_us`].
+    pub const DEFAULT_RETRY_US: u64 = 100_000;
+    /// The default of [`Params::backoff_us`].
+    pub const DEFAULT_BACKOFF_US: (u64, u64) = (5_000, 25_000);
+    /// The default of [`Params::work_us`].
+    pub const DEFAULT_WORK_US: u64 = 5_000;
+    /// The default of [`Params::fences_reads`].
+    pub const DEFAULT_FENCES_READS: bool = true;
+    /// The default of [`Params::fsync`].
+    pub const DEFAULT_FSYNC: Fsync = Fsync::Always;
+    /// The default of [`Params::watches_all`].
+    pub const DEFAULT_WATCHES_ALL: bool = false;
+    /// The default of [`Params::grace_us`].
+    pub const DEFAULT_GRACE_US: u64 = 2_000_000;
+    /// The default of [`Params::lock_delay_us`].
+    pub const DEFAULT_LOCK_DELAY_US: u64 = 300_000;
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

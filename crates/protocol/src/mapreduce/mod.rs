@@ -105,25 +105,54 @@ impl Default for Params {
         Self {
             without: DisabledRules(0),
             text: Arc::new([]),
-            workers: 6,
-            racks: 2,
-            replicas: 3,
-            reducers: 3,
-            output: OutputDestination::Files,
-            max_failures: 0,
-            jobs: u32::MAX,
-            pause_us: 200_000,
-            map_us: 40_000,
-            reduce_us: 20_000,
-            heartbeat_us: 100_000,
-            dead_us: 400_000,
-            backup_us: 150_000,
-            retry_us: 60_000,
+            workers: Self::DEFAULT_WORKERS,
+            racks: Self::DEFAULT_RACKS,
+            replicas: Self::DEFAULT_REPLICAS,
+            reducers: Self::DEFAULT_REDUCERS,
+            output: Self::DEFAULT_OUTPUT,
+            max_failures: Self::DEFAULT_MAX_FAILURES,
+            jobs: Self::DEFAULT_JOBS,
+            pause_us: Self::DEFAULT_PAUSE_US,
+            map_us: Self::DEFAULT_MAP_US,
+            reduce_us: Self::DEFAULT_REDUCE_US,
+            heartbeat_us: Self::DEFAULT_HEARTBEAT_US,
+            dead_us: Self::DEFAULT_DEAD_US,
+            backup_us: Self::DEFAULT_BACKUP_US,
+            retry_us: Self::DEFAULT_RETRY_US,
         }
     }
 }
 
 impl Params {
+    /// The default of [`Params::workers`].
+    pub const DEFAULT_WORKERS: u16 = 6;
+    /// The default of [`Params::racks`].
+    pub const DEFAULT_RACKS: u16 = 2;
+    /// The default of [`Params::replicas`].
+    pub const DEFAULT_REPLICAS: u16 = 3;
+    /// The default of [`Params::reducers`].
+    pub const DEFAULT_REDUCERS: u16 = 3;
+    /// The default of [`Params::output`].
+    pub const DEFAULT_OUTPUT: OutputDestination = OutputDestination::Files;
+    /// The default of [`Params::max_failures`].
+    pub const DEFAULT_MAX_FAILURES: u16 = 0;
+    /// The default of [`Params::jobs`].
+    pub const DEFAULT_JOBS: u32 = 1_000_000;
+    /// The default of [`Params::pause_us`].
+    pub const DEFAULT_PAUSE_US: u64 = 200_000;
+    /// The default of [`Params::map_us`].
+    pub const DEFAULT_MAP_US: u64 = 40_000;
+    /// The default of [`Params::reduce_us`].
+    pub const DEFAULT_REDUCE_US: u64 = 20_000;
+    /// The default of [`Params::heartbeat_us`].
+    pub const DEFAULT_HEARTBEAT_US: u64 = 100_000;
+    /// The default of [`Params::dead_us`].
+    pub const DEFAULT_DEAD_US: u64 = 400_000;
+    /// The default of [`Params::backup_us`].
+    pub const DEFAULT_BACKUP_US: u64 = 150_000;
+    /// The default of [`Params::retry_us`].
+    pub const DEFAULT_RETRY_US: u64 = 60_000;
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -155,39 +155,42 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            brokers: 3,
-            topics: 1,
-            partitions: 1,
-            one_topic_each: false,
-            producers: 1,
-            acks: Acks::All,
-            min_isr: 2,
-            unclean: false,
-            flushes: false,
-            idempotence: true,
-            in_flight: 5,
-            prepared_requests: 0,
-            rejected_value: 0,
-            transactions: false,
-            read_committed: false,
-            from_latest: false,
-            commits: CommitMode::After,
-            heartbeat_us: 60_000,
-            session_us: 250_000,
-            lag_us: 200_000,
-            fetch_us: 60_000,
-            request_us: 50_000,
-            delivery_us: 400_000,
-            transaction_us: 1_000_000,
-            poll_interval_us: 500_000,
-            work_us: 5_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        brokers: 3,
+        topics: 1,
+        partitions: 1,
+        one_topic_each: false,
+        producers: 1,
+        acks: Acks::All,
+        min_isr: 2,
+        unclean: false,
+        flushes: false,
+        idempotence: true,
+        in_flight: 5,
+        prepared_requests: 0,
+        rejected_value: 0,
+        transactions: false,
+        read_committed: false,
+        from_latest: false,
+        commits: CommitMode::After,
+        heartbeat_us: 60_000,
+        session_us: 250_000,
+        lag_us: 200_000,
+        fetch_us: 60_000,
+        request_us: 50_000,
+        delivery_us: 400_000,
+        transaction_us: 1_000_000,
+        poll_interval_us: 500_000,
+        work_us: 5_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

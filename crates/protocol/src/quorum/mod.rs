@@ -86,22 +86,25 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            versions: Versioning::Number,
-            replicas: 3,
-            read_quorum: 2,
-            write_quorum: 2,
-            keys: 1,
-            retry_us: 50_000,
-            timeout_us: 400_000,
-            handoff_us: 300_000,
-            anti_entropy_us: 1_000_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        versions: Versioning::Number,
+        replicas: 3,
+        read_quorum: 2,
+        write_quorum: 2,
+        keys: 1,
+        retry_us: 50_000,
+        timeout_us: 400_000,
+        handoff_us: 300_000,
+        anti_entropy_us: 1_000_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -81,17 +81,20 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            method: CheckpointMethod::TwoPhase,
-            branches: 3,
-            interval_us: 100_000,
-            timeout_us: 50_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        method: CheckpointMethod::TwoPhase,
+        branches: 3,
+        interval_us: 100_000,
+        timeout_us: 50_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -120,28 +120,31 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            standbys: 2,
-            wait_for: 1,
-            sync_candidates: u16::MAX,
-            confirm: ConfirmLevel::Flushed,
-            ask: 2,
-            mode: ReplicationMode::Stream,
-            apply_us: 2_000,
-            busy_one_in: 0,
-            degrade_us: 1_000_000,
-            resend_us: 200_000,
-            pull_us: 1_000_000,
-            ping_us: 100_000,
-            detect_us: 500_000,
-            demote_us: 1_000_000,
-            client_retry_us: 400_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        standbys: 2,
+        wait_for: 1,
+        sync_candidates: 4,
+        confirm: ConfirmLevel::Flushed,
+        ask: 2,
+        mode: ReplicationMode::Stream,
+        apply_us: 2_000,
+        busy_one_in: 0,
+        degrade_us: 1_000_000,
+        resend_us: 200_000,
+        pull_us: 1_000_000,
+        ping_us: 100_000,
+        detect_us: 500_000,
+        demote_us: 1_000_000,
+        client_retry_us: 400_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -135,19 +135,19 @@ impl Default for Params {
         Self {
             algorithm: Algorithm::Ring,
             virtual_nodes: placement::DEFAULT_VIRTUAL_NODES,
-            hashed_keys: false,
+            hashed_keys: Self::DEFAULT_HASHED_KEYS,
             bound_percent: placement::DEFAULT_BOUND_PERCENT,
-            proxy: Proxy::None,
-            replication_factor: 2,
-            keys: 1000,
-            named_keys: false,
-            named_servers: false,
-            batch_keys: 40,
-            retry_us: 100_000,
+            proxy: Self::DEFAULT_PROXY,
+            replication_factor: Self::DEFAULT_REPLICATION_FACTOR,
+            keys: Self::DEFAULT_KEYS,
+            named_keys: Self::DEFAULT_NAMED_KEYS,
+            named_servers: Self::DEFAULT_NAMED_SERVERS,
+            batch_keys: Self::DEFAULT_BATCH_KEYS,
+            retry_us: Self::DEFAULT_RETRY_US,
             tries: 20,
-            members: 0,
-            join_after_us: 0,
-            leave_after_us: 0,
+            members: Self::DEFAULT_MEMBERS,
+            join_after_us: Self::DEFAULT_JOIN_AFTER_US,
+            leave_after_us: Self::DEFAULT_LEAVE_AFTER_US,
             without: DisabledRules(0),
             initial_view: InitialViewCache::default(),
         }
@@ -155,6 +155,29 @@ impl Default for Params {
 }
 
 impl Params {
+    /// The default of [`Params::hashed_keys`].
+    pub const DEFAULT_HASHED_KEYS: bool = false;
+    /// The default of [`Params::proxy`].
+    pub const DEFAULT_PROXY: Proxy = Proxy::None;
+    /// The default of [`Params::replication_factor`].
+    pub const DEFAULT_REPLICATION_FACTOR: u32 = 2;
+    /// The default of [`Params::keys`].
+    pub const DEFAULT_KEYS: u32 = 2_000;
+    /// The default of [`Params::named_keys`].
+    pub const DEFAULT_NAMED_KEYS: bool = false;
+    /// The default of [`Params::named_servers`].
+    pub const DEFAULT_NAMED_SERVERS: bool = false;
+    /// The default of [`Params::batch_keys`].
+    pub const DEFAULT_BATCH_KEYS: u32 = 8;
+    /// The default of [`Params::retry_us`].
+    pub const DEFAULT_RETRY_US: u64 = 150_000;
+    /// The default of [`Params::members`].
+    pub const DEFAULT_MEMBERS: u32 = 7;
+    /// The default of [`Params::join_after_us`].
+    pub const DEFAULT_JOIN_AFTER_US: u64 = 400_000;
+    /// The default of [`Params::leave_after_us`].
+    pub const DEFAULT_LEAVE_AFTER_US: u64 = 4_000_000;
+
     /// The maximum number of preloaded keys.
     pub const MAX_KEYS: u32 = 10_000;
 

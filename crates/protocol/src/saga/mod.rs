@@ -113,21 +113,24 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            style: CoordinationStyle::Orchestrated,
-            without: DisabledRules(0),
-            sellers: 2,
-            money: 900,
-            seats: 3,
-            rooms: 2,
-            retry_us: 100_000,
-            try_timeout_us: 100_000,
-            step_timeout_us: None,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        style: CoordinationStyle::Orchestrated,
+        without: DisabledRules(0),
+        sellers: 2,
+        money: 900,
+        seats: 3,
+        rooms: 2,
+        retry_us: 100_000,
+        try_timeout_us: 100_000,
+        step_timeout_us: None,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

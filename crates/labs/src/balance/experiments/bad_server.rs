@@ -17,7 +17,7 @@ use crate::balance::strings::setting as lab_setting;
 
 /// Measures the fraction of requests that fail because of one server.
 pub(in crate::balance) static BAD_SERVER: Experiment =
-    experiment::BALANCE_BAD_SERVER.build(20, || vec![setting::WAY.number(0..=50, 2)], build_series);
+    experiment::BALANCE_BAD_SERVER.build(20, || vec![setting::WAY.schema()], build_series);
 
 /// The service time of a successful request.
 const SERVICE_MS: u64 = 100;
@@ -26,7 +26,7 @@ const FAILURE_MS: u64 = 1;
 const UPTIME_FRACTION: f64 = 0.23;
 
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let latency_ms = settings.number(setting::WAY);
+    let latency_ms = settings.read(setting::WAY);
     let series =
         |name: &str, formula, measured, source, trial: Box<dyn Fn(u64) -> TrialSample + Send + Sync>| {
             let mut statistics = mean_with_reference(formula, strings::FORMULA);
@@ -67,14 +67,14 @@ fn failure_rate(run: &mut Run, from_us: u64, until_us: u64) -> TrialSample {
 
 /// Runs 30 closed-loop users against three servers: one fails immediately, the others take 100 ms.
 fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> TrialSample {
-    let latency_us = format!("{}-{}", latency_ms * 500, latency_ms * 1_500);
+    let latency_us = (latency_ms * 500, latency_ms * 1_500);
     // Use generous timeouts so that high latency is not mistaken for a fault.
     let overrides = [
-        (lab_setting::SERVICE_US.key, "100000"),
-        (engine::LATENCY_US.key, latency_us.as_str()),
-        (lab_setting::CHECK_TIMEOUT_US.key, "1000000"),
-        (lab_setting::CONNECT_TIMEOUT_US.key, "1000000"),
-        (lab_setting::SERVER_TIMEOUT_US.key, "1000000"),
+        lab_setting::SERVICE_US.preset(100_000),
+        engine::LATENCY_US.preset(latency_us),
+        lab_setting::CHECK_TIMEOUT_US.preset(1_000_000),
+        lab_setting::CONNECT_TIMEOUT_US.preset(1_000_000),
+        lab_setting::SERVER_TIMEOUT_US.preset(1_000_000),
     ];
     let actions =
         vec![at(50_000, command(NodeId::server(3), "answer errors")), at(100_000, set_load("users", 30))];
@@ -93,8 +93,8 @@ const FLAP_PERIOD_US: u64 = PASSED_CHECK_US + 2 * MISSED_CHECK_US;
 /// crash.
 pub(super) fn flapping_run(seed: u64, fall: u64, until_us: u64) -> (Run, u64) {
     let flapper = NodeId::server(3);
-    let fall = fall.to_string();
-    let new_run = |actions| run_from_preset(FLAPPING, &[(lab_setting::FALL.key, &fall)], seed, actions);
+    let new_run =
+        |actions| run_from_preset(FLAPPING, &[lab_setting::FALL.preset(fall as u32)], seed, actions);
     let mut first_us = None;
     new_run(Vec::new()).play_with_observer(PASSED_CHECK_US, u64::MAX, |_, step| {
         let is_check = |body: &Message| matches!(body, Message::Check { .. });

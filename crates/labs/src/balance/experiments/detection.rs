@@ -18,7 +18,7 @@ use crate::balance::strings::setting as lab_setting;
 
 /// Measures the time until a faulty server is marked down.
 pub(in crate::balance) static DETECTION: Experiment =
-    experiment::BALANCE_DETECTION.build(40, || vec![setting::FALL.number(1..=10, 3)], build_series);
+    experiment::BALANCE_DETECTION.build(40, || vec![setting::FALL.schema()], build_series);
 
 const SECOND_US: f64 = 1e6;
 /// The interval between health checks, which is also their timeout.
@@ -29,7 +29,7 @@ const OBSERVATION_LIMIT_US: u64 = 150_000_000;
 const BACKLOG: f64 = 128.0;
 
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let fall = settings.number(setting::FALL);
+    let fall = u64::from(settings.read(setting::FALL));
     let series = |name: &str,
                   formula_s: Option<f64>,
                   measured_s: Option<f64>,
@@ -108,7 +108,7 @@ fn trial(
     let fault_us = FAULT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..2_000_000));
     let actions = extra_actions.into_iter().chain([at(fault_us, fault)]).collect();
     detection_time(
-        run_from_preset(product, &[(lab_setting::FALL.key, &fall.to_string())], seed, actions),
+        run_from_preset(product, &[lab_setting::FALL.preset(fall as u32)], seed, actions),
         fault_us,
     )
 }
@@ -120,12 +120,7 @@ fn crash_trial(seed: u64, fall: u64) -> TrialSample {
 /// Measures detection of a server that crashed before its first check.
 fn never_seen_trial(seed: u64, fall: u64) -> TrialSample {
     detection_time(
-        run_from_preset(
-            HAPROXY,
-            &[(lab_setting::FALL.key, &fall.to_string())],
-            seed,
-            vec![at(1_000, crash(3))],
-        ),
+        run_from_preset(HAPROXY, &[lab_setting::FALL.preset(fall as u32)], seed, vec![at(1_000, crash(3))]),
         0,
     )
 }

@@ -9,14 +9,14 @@ mod products;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
     TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_protocol::balance::{Algorithm, Backend, Balance, Message, pick};
+use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
@@ -31,6 +31,8 @@ pub(super) use outage::OUTAGE;
 pub(super) use products::PRODUCTS;
 
 mod strings {
+    use faultscope_protocol::balance::Params;
+
     include!(concat!(env!("OUT_DIR"), "/balance/experiments.rs"));
 }
 
@@ -44,10 +46,10 @@ fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatist
 
 /// Measures the maximum load when n requests are assigned to n servers and none completes.
 pub(super) static MAX_LOAD: Experiment =
-    experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.number(2..=1_000, 1_000)], max_load_series);
+    experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.schema()], max_load_series);
 
 fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let max = settings.number(setting::MOST);
+    let max = settings.read(setting::MOST);
     let sizes = [10, 100].into_iter().filter(|&servers| servers < max).chain([max]);
     let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| TrialSeries {
         name: format!("n = {servers}, {name}"),
@@ -103,7 +105,7 @@ fn expected_max_load(servers: u64, choices: u32) -> f64 {
 /// Measures a request's time in the system, in multiples of the service time.
 pub(super) static SOJOURN: Experiment = experiment::BALANCE_SOJOURN.build(
     20,
-    || vec![setting::LOAD.number(10..=95, 90), setting::SERVERS.number(2..=30, 20)],
+    || vec![setting::LOAD.schema(), setting::SERVERS.schema()],
     sojourn_series,
 );
 
@@ -112,7 +114,7 @@ const SERVICE_US: u64 = 100_000;
 const WARM_UP_US: u64 = 100_000_000;
 
 fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let (load, servers) = (settings.number(setting::LOAD), settings.number(setting::SERVERS));
+    let (load, servers) = (settings.read(setting::LOAD), settings.read(setting::SERVERS));
     let utilization = load as f64 / 100.0;
     // Sum λ to the powers 0, 1, 2, … for one choice, and 0, 2, 6, 14, … for two.
     let expected_sojourn = |choices: u32| {
@@ -123,29 +125,29 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
         });
         exponents.map(|exponent: f64| utilization.powf(exponent)).sum::<f64>()
     };
-    let series = |(name, _, choices): (&'static str, Algorithm, u32)| TrialSeries {
+    let series = |(name, algorithm, choices): (&'static str, Algorithm, u32)| TrialSeries {
         name: format!("λ = {utilization}, {name}"),
         measure: SampleUnit::Count,
         statistics: mean_with_reference(expected_sojourn(choices), strings::SUPERMARKET),
         // Each server processes ten requests per second.
-        trial: Box::new(move |seed| sojourn(seed, name, load * servers / 10, servers)),
+        trial: Box::new(move |seed| sojourn(seed, algorithm, load * servers / 10, servers)),
     };
     Ok(ALGORITHMS.map(series).into())
 }
 
-fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> TrialSample {
+fn sojourn(seed: u64, algorithm: Algorithm, rate: u64, servers: u64) -> TrialSample {
     let overrides = with_base_settings(&[
-        (lab_setting::ALGORITHM.key, algorithm),
-        (lab_setting::CHECKS.key, lab_setting::Checks::None.id()),
-        (lab_setting::SERVERS.key, &servers.to_string()),
-        (lab_setting::WORKERS.key, "1"),
-        (lab_setting::QUEUE.key, "10000"),
-        (lab_setting::SERVICE_US.key, &SERVICE_US.to_string()),
-        (lab_setting::TIMES.key, lab_setting::Times::Exponential.id()),
-        (lab_setting::RETRIES.key, "0"),
-        (lab_setting::SERVER_TIMEOUT_US.key, "10000000"),
-        (lab_setting::CLIENT_TIMEOUT_US.key, "10000000"),
-        (engine::LATENCY_US.key, "0-0"),
+        lab_setting::ALGORITHM.preset(algorithm),
+        lab_setting::CHECKS.preset(HealthChecking::None),
+        lab_setting::SERVERS.preset(servers as u16),
+        lab_setting::WORKERS.preset(1),
+        lab_setting::QUEUE.preset(10_000),
+        lab_setting::SERVICE_US.preset(SERVICE_US),
+        lab_setting::IS_EXPONENTIAL.preset(true),
+        lab_setting::RETRIES.preset(0),
+        lab_setting::SERVER_TIMEOUT_US.preset(10_000_000),
+        lab_setting::CLIENT_TIMEOUT_US.preset(10_000_000),
+        engine::LATENCY_US.preset((0, 0)),
     ]);
     let mut run = trial_run(&ROUND_ROBIN, &overrides, seed, vec![at(1_000, set_load("rate", rate))]);
     let (mut open, mut total_sojourn_us, mut count) = (VecMap::new(), 0_u64, 0_u32);
@@ -167,10 +169,10 @@ fn sojourn(seed: u64, algorithm: &str, rate: u64, servers: u64) -> TrialSample {
     TrialSample::Value(total_sojourn_us as f64 / f64::from(count) / SERVICE_US as f64)
 }
 
-fn with_base_settings(overrides: &[(&'static str, &str)]) -> SettingOverrides {
+fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
     let base =
-        [(lab_setting::REQUESTS.key, "0"), (lab_setting::CLIENTS.key, "1"), (engine::DISK_US.key, "0-0")];
-    base.iter().chain(overrides).map(|&(key, value)| (key, value.to_owned())).collect()
+        [lab_setting::REQUESTS.preset(0), lab_setting::CLIENTS.preset(1), engine::DISK_US.preset((0, 0))];
+    [&base, overrides].concat()
 }
 
 const fn at(at_us: u64, action: Action) -> ScheduledAction {
@@ -192,14 +194,14 @@ fn set_load(kind: &str, count: u64) -> Action {
 
 /// Measures failed requests when one of three servers crashes, under HAProxy and nginx settings.
 pub(super) static FAILOVER: Experiment =
-    experiment::BALANCE_FAILOVER.build(40, || vec![setting::RATE.number(1..=400, 200)], failover_series);
+    experiment::BALANCE_FAILOVER.build(40, || vec![setting::RATE.schema()], failover_series);
 
 /// HAProxy's mean time to detect a dead server: three checks, the first of them within two seconds.
 const MEAN_DETECTION_S: f64 = 5.0;
 const CRASH_US: u64 = 10_000_000;
 
 fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let rate = settings.number(setting::RATE);
+    let rate = settings.read(setting::RATE);
     // The products were measured at 200 requests per second.
     let (haproxy, nginx) = if rate == 200 {
         (strings::HAPROXY, strings::NGINX)

@@ -17,12 +17,12 @@ use crate::balance::strings::setting as lab_setting;
 
 /// Measures the longest streak of requests to a recovered server, with a service time of two seconds.
 pub(in crate::balance) static NEWCOMER: Experiment =
-    experiment::BALANCE_NEWCOMER.build(20, || vec![setting::RATE.number(10..=100, 50)], build_series);
+    experiment::BALANCE_NEWCOMER.build(20, || vec![setting::NEWCOMER_RATE.schema()], build_series);
 
 const SERVICE_S: f64 = 2.0;
 
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let rate = settings.number(setting::RATE);
+    let rate = settings.read(setting::NEWCOMER_RATE);
     let measured = |value: f64| {
         (rate == 50).then(|| ReportedStatistic::with_reference(Statistic::MEDIAN, value, strings::HAPROXY))
     };
@@ -56,7 +56,7 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> TrialSample {
         at(restart_us, Action::Restart(recovered)),
     ];
     let overrides =
-        [(lab_setting::SERVICE_US.key, "2000000"), (lab_setting::SERVER_TIMEOUT_US.key, "10000000")];
+        [lab_setting::SERVICE_US.preset(2_000_000), lab_setting::SERVER_TIMEOUT_US.preset(10_000_000)];
     let (mut streak, mut longest) = (0_u32, 0);
     run_from_preset(product, &overrides, seed, actions).play_with_observer(
         restart_us + 25_000_000,

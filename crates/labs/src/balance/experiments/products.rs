@@ -1,7 +1,8 @@
 //! Presets that model HAProxy and nginx, each with a run that demonstrates the measured behaviour.
 
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::ProductPreset;
+use faultscope_framework::lab::schema::Preset;
 use faultscope_sim::{Run, ScheduledAction};
 
 use super::experiment::{
@@ -168,14 +169,12 @@ pub(in crate::balance) const PRODUCTS: &[ProductPreset] = &[
 /// Builds a run from a preset's settings, applying `overrides` and replacing the preset's actions.
 pub(super) fn run_from_preset(
     product: ProductPreset,
-    overrides: &[(&'static str, &str)],
+    overrides: &[Preset],
     seed: u64,
     actions: Vec<ScheduledAction>,
 ) -> Run {
     let variant = product.run.split([':', ';']).nth(1).and_then(|id| LAB.variant(id)).unwrap_or(&ROUND_ROBIN);
-    let overrides = overrides.iter().map(|&(key, value)| (key, value.to_owned()));
-    let settings: SettingOverrides =
-        with_base_settings(&product.settings().collect::<Vec<_>>()).into_iter().chain(overrides).collect();
+    let settings = with_base_settings(&[&product.overrides(), overrides].concat());
     trial_run(variant, &settings, seed, actions)
 }
 

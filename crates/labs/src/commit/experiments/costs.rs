@@ -308,6 +308,7 @@ fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimCon
         vote_timeout_us: TIMEOUT_US,
         retry_us: TIMEOUT_US,
         inquiry_us: TIMEOUT_US,
+        prepare_work_us: 0,
         begin_retry_us: TIMEOUT_US,
         ..Params::default()
     };

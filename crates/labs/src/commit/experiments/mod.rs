@@ -9,7 +9,7 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use strings::{experiment, setting};
 
-use self::costs::{CostLine, FAULTS_MAX, PARTICIPANTS_MAX, costs};
+use self::costs::{CostLine, costs};
 
 mod strings {
     include!(concat!(env!("OUT_DIR"), "/commit/experiments.rs"));
@@ -18,17 +18,12 @@ mod strings {
 /// Reproduces the cost tables of Gray and Lamport and of textbooks.
 pub(super) static COMMIT_COSTS: Experiment = experiment::COMMIT_COSTS.build(
     2,
-    || {
-        vec![
-            setting::PARTICIPANTS.number(2..=u64::from(PARTICIPANTS_MAX), 5),
-            setting::FAULTS.number(0..=u64::from(FAULTS_MAX), 1),
-        ]
-    },
+    || vec![setting::PARTICIPANTS.schema(), setting::FAULTS.schema()],
     build_series,
 );
 
 fn build_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let (participants, faults) = (settings.number(setting::PARTICIPANTS), settings.number(setting::FAULTS));
+    let (participants, faults) = (settings.read(setting::PARTICIPANTS), settings.read(setting::FAULTS));
     let out_of_range = strings::DO_NOT_FIT;
     let table = costs(participants, faults).map_err(|_| out_of_range)?;
     let series = |(index, cost): (usize, CostLine)| TrialSeries {

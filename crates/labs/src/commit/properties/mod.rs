@@ -80,11 +80,10 @@ pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
 /// Returns the time within which a 3PC participant that stays up must decide, allowing each peer in turn to
 /// become the backup and crash.
 fn termination_bound_us(settings: &Settings) -> u64 {
-    let [vote_us, inquiry_us] =
-        [setting::VOTE_TIMEOUT_US, setting::INQUIRY_US].map(|key| settings.number(key));
+    let [vote_us, inquiry_us] = [setting::VOTE_TIMEOUT_US, setting::INQUIRY_US].map(|key| settings.read(key));
     let round_us = vote_us.saturating_add(inquiry_us.saturating_mul(3)).saturating_mul(2);
     round_us
-        .saturating_mul(settings.number(setting::PARTICIPANTS) + 1)
+        .saturating_mul(u64::from(settings.read(setting::PARTICIPANTS)) + 1)
         .saturating_add(decision_timeout_us(settings))
 }
 
@@ -92,11 +91,11 @@ fn termination_bound_us(settings: &Settings) -> u64 {
 /// message and disk latency.
 fn decision_timeout_us(settings: &Settings) -> u64 {
     let timers_us =
-        [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US].map(|key| settings.number(key));
-    let latencies_us = [engine::LATENCY_US, engine::DISK_US].map(|key| settings.range(key).1);
+        [setting::VOTE_TIMEOUT_US, setting::RETRY_US, setting::INQUIRY_US].map(|key| settings.read(key));
+    let latencies_us = [engine::LATENCY_US, engine::DISK_US].map(|key| settings.read(key).1);
     2 * timers_us.iter().sum::<u64>()
         + 10 * latencies_us.iter().sum::<u64>()
-        + settings.number(setting::PREPARE_WORK_US)
+        + settings.read(setting::PREPARE_WORK_US)
 }
 
 // ---------------------------------------------------------------------------------------------------------------

@@ -175,7 +175,7 @@ impl LabView for CommitModel {
         }
 
         // Random transfers use every account, so the selection of accounts keeps changing.
-        let has_other_accounts = params.accounts > 1 && diagram.settings().number(setting::TRANSFERS) > 0;
+        let has_other_accounts = params.accounts > 1 && diagram.settings().read(setting::TRANSFERS) > 0;
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
         for (index, &node) in banks.iter().enumerate() {
             let blocked = query::blocked_transaction(node).and_then(|id| history.transfer(id));

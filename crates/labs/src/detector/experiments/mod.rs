@@ -4,13 +4,14 @@ mod products;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings, engine};
-use faultscope_protocol::detector::{Member, Note};
+use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::without;
+use faultscope_protocol::detector::{Member, Note, Rule};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 use strings::{experiment, setting};
 
@@ -20,6 +21,8 @@ use super::{HEARTBEAT, PHI, SWIM};
 pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
 
 mod strings {
+    use faultscope_protocol::detector::Params;
+
     include!(concat!(env!("OUT_DIR"), "/detector/experiments.rs"));
 }
 
@@ -36,9 +39,8 @@ fn new_series(
     TrialSeries { name, measure, statistics: vec![statistic], trial: Box::new(trial) }
 }
 
-fn with_base_settings(overrides: &[(&'static str, String)]) -> SettingOverrides {
-    let base = [(engine::DISK_US.key, "0-0".to_owned())];
-    base.iter().chain(overrides).cloned().collect()
+fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
+    [&[engine::DISK_US.preset((0, 0))], overrides].concat()
 }
 
 /// Returns a seeded random time in the second after [`WARM_UP_US`].
@@ -57,7 +59,7 @@ fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<Schedule
 /// Returns the time from `from_us` to the first step that satisfies `predicate`.
 fn time_until(
     variant: &dyn Variant,
-    overrides: &[(&'static str, String)],
+    overrides: &[Preset],
     seed: u64,
     (from_us, actions): (u64, Vec<ScheduledAction>),
     predicate: impl Fn(&Step) -> bool,
@@ -85,13 +87,13 @@ fn has_suspicion(step: &Step) -> bool {
 
 /// Measures the trade-off between detection time and false suspicions as the timeout grows.
 pub(super) static TIMEOUT: Experiment =
-    experiment::DETECTOR_TIMEOUT.build(100, || vec![setting::LOSS.number(1..=50, 20)], timeout_series);
+    experiment::DETECTOR_TIMEOUT.build(100, || vec![setting::LOSS.schema()], timeout_series);
 
 const INTERVAL_US: u64 = 200_000;
 const ONE_WAY_US: u64 = 5_000;
 
 fn timeout_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.number(setting::LOSS))).collect())
+    Ok((1..=4).flat_map(|missing| series_for_timeout(missing, settings.read(setting::LOSS))).collect())
 }
 
 /// Returns the series for a timeout that expires after `missing` lost heartbeats.
@@ -99,11 +101,11 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
     let timeout_us = INTERVAL_US * u64::from(missing) + INTERVAL_US / 2;
     let overrides = move |loss_ppm: u64| {
         vec![
-            (lab_setting::MEMBERS.key, "2".to_owned()),
-            (lab_setting::TIMEOUT_US.key, timeout_us.to_string()),
-            (engine::LATENCY_US.key, format!("{ONE_WAY_US}-{ONE_WAY_US}")),
-            (engine::LOSS_PPM.key, loss_ppm.to_string()),
-            (DISABLED_RULES_KEY, "learn-timeout".to_owned()),
+            lab_setting::MEMBERS.preset(2),
+            lab_setting::TIMEOUT_US.preset(timeout_us),
+            engine::LATENCY_US.preset((ONE_WAY_US, ONE_WAY_US)),
+            engine::LOSS_PPM.preset(loss_ppm as u32),
+            without![Rule::LearnTimeout],
         ]
     };
     let mean_us = (timeout_us - INTERVAL_US / 2 + ONE_WAY_US) as f64;
@@ -140,7 +142,7 @@ fn series_for_timeout(missing: u32, loss: u64) -> Vec<TrialSeries> {
 }
 
 /// Returns the number and total duration of false suspicions between two members in one minute.
-fn false_suspicions(overrides: &[(&'static str, String)], seed: u64) -> (u32, u64) {
+fn false_suspicions(overrides: &[Preset], seed: u64) -> (u32, u64) {
     let mut run = trial_run(&HEARTBEAT, &with_base_settings(overrides), seed, Vec::new());
     let (mut count, mut total_us, mut since_us) = (0, 0, [0; 2]);
     run.play_with_observer(60 * SECOND_US, u64::MAX, |_, step| {
@@ -159,22 +161,22 @@ fn false_suspicions(overrides: &[(&'static str, String)], seed: u64) -> (u32, u6
 
 /// Measures the silence needed to reach each phi threshold.
 pub(super) static PHI_SILENCE: Experiment =
-    experiment::DETECTOR_PHI.build(20, || vec![setting::DEVIATION.number(20..=500, 100)], phi_series);
+    experiment::DETECTOR_PHI.build(20, || vec![setting::DEVIATION.schema()], phi_series);
 
 /// Phi thresholds, each with the corresponding number of standard deviations above the mean.
-const THRESHOLDS: [(u64, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
+const THRESHOLDS: [(u32, f64); 5] = [(1, 1.2816), (3, 3.0902), (5, 4.2649), (8, 5.6120), (12, 7.0345)];
 
 fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let deviation_ms = settings.number(setting::DEVIATION);
+    let deviation_ms = settings.read(setting::DEVIATION);
     let series = THRESHOLDS.map(|(phi, deviations)| {
         let overrides = vec![
-            (lab_setting::MEMBERS.key, "2".to_owned()),
-            (lab_setting::INTERVAL_US.key, SECOND_US.to_string()),
-            (lab_setting::THRESHOLD.key, (10 * phi).to_string()),
-            (lab_setting::DEVIATION_US.key, (deviation_ms * 1_000).to_string()),
-            (lab_setting::PAUSE_US.key, "0".to_owned()),
-            (lab_setting::LOOK_US.key, "2000".to_owned()),
-            (engine::LATENCY_US.key, "1000-1000".to_owned()),
+            lab_setting::MEMBERS.preset(2),
+            lab_setting::INTERVAL_US.preset(SECOND_US),
+            lab_setting::THRESHOLD.preset(10 * phi),
+            lab_setting::DEVIATION_US.preset(deviation_ms * 1_000),
+            lab_setting::PAUSE_US.preset(0),
+            lab_setting::LOOK_US.preset(2_000),
+            engine::LATENCY_US.preset((1_000, 1_000)),
         ];
         let mean_us = SECOND_US as f64 + deviations * deviation_ms as f64 * 1_000.0;
         let statistic = ReportedStatistic::with_reference(Statistic::Mean, mean_us, strings::NORMAL);
@@ -197,10 +199,10 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 
 /// Measures the number of SWIM periods until a dead member is probed, and the message load.
 pub(super) static PERIODS: Experiment =
-    experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.number(3..=100, 50)], swim_series);
+    experiment::DETECTOR_SWIM.build(200, || vec![setting::MOST.schema()], swim_series);
 
 fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let max_members = settings.number(setting::MOST);
+    let max_members = settings.read(setting::MOST);
     let sizes = [5, 10].into_iter().filter(|&members| members < max_members).chain([max_members]);
     let series = sizes.flat_map(|members| {
         let others = members as f64 - 1.0;
@@ -222,12 +224,12 @@ fn swim_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     Ok(series.collect())
 }
 
-fn cluster_settings(members: u64) -> SettingOverrides {
+fn cluster_settings(members: u64) -> Vec<Preset> {
     vec![
-        (lab_setting::MEMBERS.key, members.to_string()),
-        (engine::LATENCY_US.key, "1000-1000".to_owned()),
+        lab_setting::MEMBERS.preset(members as u16),
+        engine::LATENCY_US.preset((1_000, 1_000)),
         // Pick targets uniformly at random and keep the period constant.
-        (DISABLED_RULES_KEY, "round-robin+local-health".to_owned()),
+        without![Rule::RoundRobin, Rule::LocalHealth],
     ]
 }
 

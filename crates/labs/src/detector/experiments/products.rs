@@ -2,12 +2,12 @@
 //! settings.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Preset, Settings};
 use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
 };
@@ -65,12 +65,11 @@ pub(in crate::detector) const PRODUCTS: &[ProductPreset] =
     &[SERF, SERF_30_MEMBERS, PROMETHEUS, PROMETHEUS_ABSENCE, ALERTMANAGER];
 
 /// Returns a preset's settings with `overrides` applied on top.
-fn preset_settings(product: ProductPreset, overrides: &[(&'static str, &str)]) -> SettingOverrides {
+fn preset_settings(product: ProductPreset, overrides: &[Preset]) -> Vec<Preset> {
     // User traffic is irrelevant to these measurements.
-    let quiet =
-        (product.run.starts_with("detector:scrape")).then_some((monitor_setting::REQUEST_US.key, "10000000"));
-    let preset = quiet.into_iter().chain(product.settings()).map(|(key, value)| (key, value.to_owned()));
-    preset.chain(overrides.iter().map(|&(key, value)| (key, value.to_owned()))).collect()
+    let quiet = (product.run.starts_with("detector:scrape"))
+        .then_some(monitor_setting::REQUEST_US.preset(10_000_000));
+    quiet.into_iter().chain(product.overrides()).chain(overrides.iter().copied()).collect()
 }
 
 const fn at(at_us: u64, action: Action) -> ScheduledAction {
@@ -91,14 +90,11 @@ fn measured_zero(source: LocalizedText) -> ReportedStatistic {
 
 /// Measures the time to declare a member faulty by the number of simultaneous crashes, and whether short
 /// outages are reported.
-pub(in crate::detector) static CORRELATED_FAILURE: Experiment = experiment::DETECTOR_ACCIDENT.build(
-    60,
-    || vec![setting::HELPERS.number(0..=5, 3)],
-    correlated_failure_series,
-);
+pub(in crate::detector) static CORRELATED_FAILURE: Experiment =
+    experiment::DETECTOR_ACCIDENT.build(60, || vec![setting::HELPERS.schema()], correlated_failure_series);
 
 fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let helpers = settings.number(setting::HELPERS);
+    let helpers = settings.read(setting::HELPERS);
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
@@ -114,7 +110,7 @@ fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, Lo
     Ok(crashes.into_iter().chain(outages).collect())
 }
 
-fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dead: u16) -> TrialSample {
+fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u32, dead: u16) -> TrialSample {
     let from_us = random_fault_time_us(seed);
     let victim = NodeId::server(KeyedRandom::new(seed, "which", 0, 0).below(u32::from(dead)) as u16 + 1);
     let declares_faulty = |step: &Step| {
@@ -122,7 +118,7 @@ fn correlated_failure_trial(seed: u64, product: ProductPreset, helpers: u64, dea
             .notes()
             .any(|note| matches!(note, &Note::Buried { peer } if peer == victim))
     };
-    let settings = preset_settings(product, &[(lab_setting::HELPERS.key, &helpers.to_string())]);
+    let settings = preset_settings(product, &[lab_setting::HELPERS.preset(helpers)]);
     time_until(&SWIM, &settings, seed, (from_us, crash_all(from_us, 1..=dead)), declares_faulty)
 }
 
@@ -167,7 +163,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
         |note: &MonitorNote| matches!(note, MonitorNote::WentStale { .. } | MonitorNote::Forgotten { .. });
     let make_series = |name: &str,
                        statistic,
-                       settings: SettingOverrides,
+                       settings: Vec<Preset>,
                        action: Action,
                        predicate: fn(&MonitorNote) -> bool| {
         new_series(name.to_owned(), SampleUnit::Time, statistic, move |seed| {
@@ -179,7 +175,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
     };
     let measured = |measured_s| measured_median(measured_s, strings::PROMETHEUS);
     // A scrape of a hung target waits for the full timeout.
-    let hang = preset_settings(PROMETHEUS, &[(monitor_setting::SCRAPE_TIMEOUT_US.key, "1000000")]);
+    let hang = preset_settings(PROMETHEUS, &[monitor_setting::SCRAPE_TIMEOUT_US.preset(1_000_000)]);
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
     let next_scrape =
         ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, strings::FORMULA);

@@ -19,11 +19,11 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 const SETTING_CONSTRAINTS: &[SettingConstraint] = &[
     SettingConstraint {
         description: strings::LONG_SCRAPE_TIMEOUT,
-        holds: |settings| settings.number(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
+        holds: |settings| settings.read(setting::SCRAPE_TIMEOUT_US) > settings.round_trip_us(),
     },
     SettingConstraint {
         description: strings::LONG_CALL_TIMEOUT,
-        holds: |settings| settings.number(setting::CALL_US) > 2 * settings.round_trip_us(),
+        holds: |settings| settings.read(setting::CALL_US) > 2 * settings.round_trip_us(),
     },
 ];
 

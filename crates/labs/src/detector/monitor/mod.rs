@@ -9,8 +9,8 @@ mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
-use faultscope_protocol::detector::monitor::MonitoringNode;
+use faultscope_framework::without;
+use faultscope_protocol::detector::monitor::{Localization, MonitoringNode, Rule};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -26,23 +26,17 @@ const ROOT_CAUSE: &str = "root-cause";
 
 const DEAD_DATABASE_RUN: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6";
 
-pub(super) static SCRAPE: VariantRow<MonitorModel> = VariantRow {
-    info: &variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]),
-    preset: &[],
-    model: MonitorModel,
-};
-pub(super) static BY_TRACE: VariantRow<MonitorModel> = VariantRow {
-    info: &variant::LOCATE_BY_TRACE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
-    preset: &[(setting::LOCATE.key, setting::Locate::Trace.id())],
-    model: MonitorModel,
-};
-pub(super) static BY_SUSPICION: VariantRow<MonitorModel> = VariantRow {
-    info: &variant::SUSPICION.correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE]),
-    preset: &[(setting::LOCATE.key, setting::Locate::Suspicion.id())],
-    model: MonitorModel,
-};
-pub(super) static BY_COUNT: VariantRow<MonitorModel> = VariantRow {
-    info: &variant::LOCATE_BY_COUNT.naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE]),
-    preset: &[(setting::LOCATE.key, setting::Locate::Trace.id()), (DISABLED_RULES_KEY, "trace-calls")],
-    model: MonitorModel,
-};
+pub(super) static SCRAPE: VariantRow<MonitorModel> =
+    variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]).row(MonitorModel);
+pub(super) static BY_TRACE: VariantRow<MonitorModel> = variant::LOCATE_BY_TRACE
+    .correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE])
+    .row(MonitorModel)
+    .preset(&[setting::LOCATE.preset(Localization::Trace)]);
+pub(super) static BY_SUSPICION: VariantRow<MonitorModel> = variant::SUSPICION
+    .correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE])
+    .row(MonitorModel)
+    .preset(&[setting::LOCATE.preset(Localization::Suspicion)]);
+pub(super) static BY_COUNT: VariantRow<MonitorModel> = variant::LOCATE_BY_COUNT
+    .naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE])
+    .row(MonitorModel)
+    .preset(&[setting::LOCATE.preset(Localization::Trace), without![Rule::TraceCalls]]);

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
     disabled_rules_setting, engine_settings,
 };
 use faultscope_protocol::detector::monitor::{
-    Command, Localization, MONITOR, MonitoringNode, NOTIFIER, Params, Rule, SERVICE, SERVICE_COUNT,
+    Command, MONITOR, MonitoringNode, NOTIFIER, Params, Rule, SERVICE, SERVICE_COUNT,
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
@@ -43,20 +43,19 @@ impl LabModel for MonitorModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::LOCATE.choice(),
-            setting::SCRAPE_US.micros(defaults.scrape_us),
-            setting::SCRAPE_TIMEOUT_US.micros(defaults.scrape_timeout_us),
-            setting::HOLD_US.micros(defaults.hold_us),
-            setting::RULES_US.micros(defaults.rules_us).within(0..=MAX_DURATION_US),
-            setting::LOOKBACK_US.micros(defaults.lookback_us),
-            setting::STALE_ROUNDS.number(0..=10, defaults.stale_rounds.into()),
-            setting::GROUP_WAIT_US.micros(defaults.group_wait_us),
-            setting::GROUP_INTERVAL_US.micros(defaults.group_interval_us),
-            setting::RESOLVE_US.micros(defaults.resolve_us),
-            setting::REQUEST_US.micros(defaults.request_us),
-            setting::CALL_US.micros(defaults.call_us),
+            setting::LOCATE.schema(),
+            setting::SCRAPE_US.schema(),
+            setting::SCRAPE_TIMEOUT_US.schema(),
+            setting::HOLD_US.schema(),
+            setting::RULES_US.schema(),
+            setting::LOOKBACK_US.schema(),
+            setting::STALE_ROUNDS.schema(),
+            setting::GROUP_WAIT_US.schema(),
+            setting::GROUP_INTERVAL_US.schema(),
+            setting::RESOLVE_US.schema(),
+            setting::REQUEST_US.schema(),
+            setting::CALL_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 4_000), (0, 1_000)));
@@ -66,22 +65,18 @@ impl LabModel for MonitorModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MonitoringNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
-            locate: match settings.choice(setting::LOCATE) {
-                setting::Locate::Trace => Localization::Trace,
-                setting::Locate::Suspicion => Localization::Suspicion,
-                _ => Localization::None,
-            },
-            scrape_us: settings.number(setting::SCRAPE_US),
-            scrape_timeout_us: settings.number(setting::SCRAPE_TIMEOUT_US),
-            hold_us: settings.number(setting::HOLD_US),
-            rules_us: settings.number(setting::RULES_US),
-            lookback_us: settings.number(setting::LOOKBACK_US),
-            stale_rounds: settings.number(setting::STALE_ROUNDS) as u32,
-            group_wait_us: settings.number(setting::GROUP_WAIT_US),
-            group_interval_us: settings.number(setting::GROUP_INTERVAL_US),
-            resolve_us: settings.number(setting::RESOLVE_US),
-            request_us: settings.number(setting::REQUEST_US),
-            call_us: settings.number(setting::CALL_US),
+            locate: settings.read(setting::LOCATE),
+            scrape_us: settings.read(setting::SCRAPE_US),
+            scrape_timeout_us: settings.read(setting::SCRAPE_TIMEOUT_US),
+            hold_us: settings.read(setting::HOLD_US),
+            rules_us: settings.read(setting::RULES_US),
+            lookback_us: settings.read(setting::LOOKBACK_US),
+            stale_rounds: settings.read(setting::STALE_ROUNDS),
+            group_wait_us: settings.read(setting::GROUP_WAIT_US),
+            group_interval_us: settings.read(setting::GROUP_INTERVAL_US),
+            resolve_us: settings.read(setting::RESOLVE_US),
+            request_us: settings.read(setting::REQUEST_US),
+            call_us: settings.read(setting::CALL_US),
             ..Params::default()
         };
         let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };

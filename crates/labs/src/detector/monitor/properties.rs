@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::detector::monitor::{AlertKind, Message, MonitoringNode, Note};
+use faultscope_protocol::detector::monitor::{AlertKind, Localization, Message, MonitoringNode, Note};
 use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, Status, TypedMonitor};
 
 use super::super::properties::LastFault;
@@ -12,20 +12,20 @@ use super::{Node, Step, World};
 /// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     // Allow for the alert to fire and for two group flushes, since it may just miss the first.
-    let detection_us = 2 * settings.number(setting::SCRAPE_US)
-        + settings.number(setting::SCRAPE_TIMEOUT_US)
-        + 2 * settings.number(setting::RULES_US)
+    let detection_us = 2 * settings.read(setting::SCRAPE_US)
+        + settings.read(setting::SCRAPE_TIMEOUT_US)
+        + 2 * settings.read(setting::RULES_US)
         + settings.round_trip_us();
     let alert_us = detection_us
-        + settings.number(setting::HOLD_US)
-        + settings.number(setting::GROUP_WAIT_US)
-        + 2 * settings.number(setting::GROUP_INTERVAL_US);
+        + settings.read(setting::HOLD_US)
+        + settings.read(setting::GROUP_WAIT_US)
+        + 2 * settings.read(setting::GROUP_INTERVAL_US);
     let page_deadline_us = alert_us
-        .max(settings.number(setting::RESOLVE_US) + settings.number(setting::GROUP_INTERVAL_US))
+        .max(settings.read(setting::RESOLVE_US) + settings.read(setting::GROUP_INTERVAL_US))
         + 2 * settings.round_trip_us();
     // Failed requests remain in the trace buffer for a while.
     let blame_deadline_us =
-        2 * detection_us + 8 * settings.number(setting::REQUEST_US) + 4 * settings.number(setting::CALL_US);
+        2 * detection_us + 8 * settings.read(setting::REQUEST_US) + 4 * settings.read(setting::CALL_US);
     let mut properties = vec![
         Property::new(
             "on-call-knows",
@@ -39,7 +39,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             TypedMonitor::boxed(Vec::new(), all_alert_kinds),
         ),
     ];
-    if settings.choice(setting::LOCATE) != setting::Locate::None {
+    if settings.read(setting::LOCATE) != Localization::None {
         properties.push(Property::new(
             "root-cause",
             PropertyKind::Always,

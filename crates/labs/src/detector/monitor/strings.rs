@@ -1,7 +1,9 @@
 //! Localised strings generated from `monitor.i18n`, and their formatting functions.
 
 use faultscope_core::NodeId;
-use faultscope_protocol::detector::monitor::{AlertKind, Command, Message, Note, Reply, SpanStatus, Trace};
+use faultscope_protocol::detector::monitor::{
+    AlertKind, Command, Localization, Message, Note, Params, Reply, SpanStatus, Trace,
+};
 
 include!(concat!(env!("OUT_DIR"), "/detector/monitor/monitor.rs"));
 

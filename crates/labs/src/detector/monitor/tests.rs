@@ -74,8 +74,7 @@ impl Oracle {
             assert_eq!(self.due, self.fired, "{} µs: due and fired alerts differ", step.at_us);
             self.fired.clear();
             // The hold period starts at the first missed scrape and ends within this many rounds.
-            let rounds =
-                settings.number(setting::HOLD_US).div_ceil(settings.number(setting::SCRAPE_US)) as u32;
+            let rounds = settings.read(setting::HOLD_US).div_ceil(settings.read(setting::SCRAPE_US)) as u32;
             for target in (3..=6).map(NodeId::server) {
                 let missed = self.missed_scrapes.entry(target).or_default();
                 *missed = if self.pending.contains(&target) { *missed + 1 } else { 0 };
@@ -109,8 +108,7 @@ impl Oracle {
                 self.active_alerts.values_mut().for_each(|(_, is_paged)| *is_paged = true);
             }
         }
-        let limit_us =
-            settings.number(setting::GROUP_WAIT_US).max(settings.number(setting::GROUP_INTERVAL_US));
+        let limit_us = settings.read(setting::GROUP_WAIT_US).max(settings.read(setting::GROUP_INTERVAL_US));
         for (alert, (since_us, is_paged)) in &self.active_alerts {
             assert!(
                 *is_paged || step.at_us <= since_us + limit_us,

@@ -4,12 +4,13 @@
 pub(super) mod takeover;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings, engine};
+use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_protocol::election::{RingOrder, StartMode};
 use faultscope_sim::Action;
 use strings::{experiment, setting};
 
@@ -17,6 +18,8 @@ use super::strings::setting as lab_setting;
 use super::{BULLY, RANDOM_MAX, RING, query};
 
 mod strings {
+    use faultscope_protocol::election::Params;
+
     include!(concat!(env!("OUT_DIR"), "/election/experiments.rs"));
 }
 
@@ -26,10 +29,6 @@ const TRIAL_DURATION_US: u64 = 5_000_000;
 const NEVER_US: u64 = 10_000_000;
 /// The one-way latency of all messages, in microseconds.
 const LATENCY_US: u64 = 1_000;
-
-fn max_nodes_setting(default: u64) -> Setting {
-    setting::NODES.number(3..=100, default)
-}
 
 /// Returns the cluster sizes to measure, ending with `max`.
 fn cluster_sizes(max: u64) -> Vec<u64> {
@@ -46,13 +45,13 @@ fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
 }
 
 /// Returns settings that leave the algorithm as the only source of randomness.
-fn deterministic_settings(nodes: u64) -> SettingOverrides {
+fn deterministic_settings(nodes: u64) -> Vec<Preset> {
     vec![
-        (lab_setting::PARTICIPANTS.key, nodes.to_string()),
-        (engine::LATENCY_US.key, format!("{LATENCY_US}-{LATENCY_US}")),
-        (engine::DISK_US.key, "0-0".to_owned()),
-        (lab_setting::HEARTBEAT_US.key, NEVER_US.to_string()),
-        (lab_setting::DETECT_US.key, NEVER_US.to_string()),
+        lab_setting::PARTICIPANTS.preset(nodes as u16),
+        engine::LATENCY_US.preset((LATENCY_US, LATENCY_US)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::HEARTBEAT_US.preset(NEVER_US),
+        lab_setting::DETECT_US.preset(NEVER_US),
     ]
 }
 
@@ -69,11 +68,11 @@ fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
 
 /// Measures the number of messages that the bully algorithm sends after the highest node crashes.
 pub(super) static BULLY_MESSAGES: Experiment =
-    experiment::BULLY_MESSAGES.build(2, || vec![max_nodes_setting(20)], all_bully_series);
+    experiment::BULLY_MESSAGES.build(2, || vec![setting::NODES.schema()], all_bully_series);
 
 fn all_bully_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let mut all_series = Vec::new();
-    for nodes in cluster_sizes(settings.number(setting::NODES)) {
+    for nodes in cluster_sizes(settings.read(setting::NODES)) {
         let n = nodes as f64;
         let lowest = [
             ("ELECTION", n * (n - 1.0) / 2.0),
@@ -94,8 +93,8 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push((lab_setting::START.key, lab_setting::Start::Settled.id().to_owned()));
-            overrides.push((lab_setting::COORDINATOR_US.key, NEVER_US.to_string()));
+            overrides.push(lab_setting::START.preset(StartMode::Settled));
+            overrides.push(lab_setting::COORDINATOR_US.preset(NEVER_US));
             let node = |number: u64| NodeId::server(number as u16);
             let crash = Action::Crash { node: node(nodes), keep: 0 };
             let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
@@ -106,50 +105,53 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
 }
 
 /// Measures the number of `ELECTION` hops in the Chang–Roberts algorithm.
-pub(super) static RING_ELECTION_MESSAGES: Experiment =
-    experiment::RING_ELECTION_MESSAGES.build(500, || vec![max_nodes_setting(50)], all_ring_series);
+pub(super) static RING_ELECTION_MESSAGES: Experiment = experiment::RING_ELECTION_MESSAGES.build(
+    500,
+    || vec![setting::NODES.with_default(50).schema()],
+    all_ring_series,
+);
 
 fn all_ring_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let mut all_series = Vec::new();
-    for nodes in cluster_sizes(settings.number(setting::NODES)) {
+    for nodes in cluster_sizes(settings.read(setting::NODES)) {
         let n = nodes as f64;
         let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
-        let orders =
-            [("drawn", n * harmonic), ("ascending", 2.0 * n - 1.0), ("descending", n * (n + 1.0) / 2.0)];
-        all_series.extend(orders.map(|(order, value)| ring_series(nodes, order, value)));
+        let orders = [
+            ("drawn", RingOrder::Random, n * harmonic),
+            ("ascending", RingOrder::Ascending, 2.0 * n - 1.0),
+            ("descending", RingOrder::Descending, n * (n + 1.0) / 2.0),
+        ];
+        all_series.extend(orders.map(|(name, order, value)| ring_series(nodes, name, order, value)));
     }
     Ok(all_series)
 }
 
-fn ring_series(nodes: u64, order: &'static str, value: f64) -> TrialSeries {
+fn ring_series(nodes: u64, name: &str, order: RingOrder, value: f64) -> TrialSeries {
     TrialSeries {
-        name: format!("n = {nodes}, {order}"),
+        name: format!("n = {nodes}, {name}"),
         measure: SampleUnit::Count,
         statistics: mean_with_reference(value),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push((lab_setting::ORDER.key, order.to_owned()));
+            overrides.push(lab_setting::ORDER.preset(order));
             count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
         }),
     }
 }
 
 /// Measures the probability of a tie for the highest random number.
-pub(super) static RANDOM_MAX_TIES: Experiment = experiment::RANDOM_MAX_TIES.build(
-    4_000,
-    || vec![setting::NUMBERS.number(1..=10_000, 10)],
-    all_tie_series,
-);
+pub(super) static RANDOM_MAX_TIES: Experiment =
+    experiment::RANDOM_MAX_TIES.build(4_000, || vec![setting::NUMBERS.schema()], all_tie_series);
 
 fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let numbers = settings.number(setting::NUMBERS);
+    let numbers = u64::from(settings.read(setting::NUMBERS));
     let series = |nodes: u64| TrialSeries {
         name: format!("n = {nodes}, M = {numbers}"),
         measure: SampleUnit::Fraction,
         statistics: mean_with_reference(tie_probability(nodes, numbers)),
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
-            overrides.push((lab_setting::NUMBERS.key, numbers.to_string()));
+            overrides.push(lab_setting::NUMBERS.preset(numbers as u32));
             let mut run = trial_run(&RANDOM_MAX, &overrides, seed, Vec::new());
             run.play_until(TRIAL_DURATION_US, u64::MAX);
             let participants = query::participants((&run.head().world).into());
@@ -185,7 +187,7 @@ mod tests {
     #[test]
     fn deterministic_counts_match_formulas() {
         for nodes in [4, 7, 13, 31, 60] {
-            let mut settings = Settings::defaults(&[max_nodes_setting(7)]);
+            let mut settings = Settings::defaults(&[setting::NODES.schema()]);
             settings.set(setting::NODES.key, faultscope_framework::lab::schema::SettingValue::Number(nodes));
             let exact = all_bully_series(&settings).unwrap().into_iter();
             let ring = all_ring_series(&settings)
@@ -209,7 +211,7 @@ mod tests {
             all_tie_series(&settings).unwrap()
         });
         let rings = [4, 6, 9, 15, 24].map(|nodes| {
-            vec![ring_series(nodes, "drawn", {
+            vec![ring_series(nodes, "drawn", RingOrder::Random, {
                 nodes as f64 * (1..=nodes).map(|k| 1.0 / k as f64).sum::<f64>()
             })]
         });

@@ -6,7 +6,7 @@ use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::schema::{Preset, Settings, engine};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
@@ -33,9 +33,9 @@ pub(in crate::election) const PRODUCTS: &[ProductPreset] = &[ZOOKEEPER];
 
 /// Killing a process closes its connections, so followers notice immediately. The simulator has no
 /// connections and approximates this with frequent heartbeats and a short timeout.
-const CLOSED_CONNECTION_SETTINGS: [(&str, &str); 2] = [
-    (lab_setting::SERVICE_HEARTBEAT_US.key, "10000"),
-    (lab_setting::SERVICE_ELECTION_US.key, "220000-420000"),
+const CLOSED_CONNECTION_SETTINGS: [Preset; 2] = [
+    lab_setting::SERVICE_HEARTBEAT_US.preset(10_000),
+    lab_setting::SERVICE_ELECTION_US.preset((220_000, 420_000)),
 ];
 
 const FAULT_AT_US: u64 = 2_000_000;
@@ -60,10 +60,9 @@ fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     // n1 and n2 are candidates, so n3 is the first coordination server.
     let leader = NodeId::server(3);
     // The reference was measured over loopback, and ZooKeeper does not persist votes.
-    let host = [(engine::LATENCY_US.key, "100-200"), (engine::DISK_US.key, "0-0")];
+    let host = [engine::LATENCY_US.preset((100, 200)), engine::DISK_US.preset((0, 0))];
     let extra = host.into_iter().chain(CLOSED_CONNECTION_SETTINGS.into_iter().filter(|_| is_killed));
-    let overrides: Vec<_> =
-        ZOOKEEPER.settings().chain(extra).map(|(key, value)| (key, value.to_owned())).collect();
+    let overrides: Vec<_> = ZOOKEEPER.overrides().into_iter().chain(extra).collect();
     // Inject the fault at a random point between two heartbeats.
     let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..1_000_000));
     let fault = if is_killed { Action::Crash { node: leader, keep: 0 } } else { Action::Pause(leader) };

@@ -75,11 +75,11 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
 /// Returns the longest acceptable wait for a grant, allowing for retries and for the leases of crashed
 /// clients.
 pub(super) fn grant_timeout_us(settings: &Settings) -> u64 {
-    let number = |key| settings.optional_number(key).unwrap_or(0);
+    let number = |key| settings.read_offered(key).unwrap_or(0);
     let expires = !settings.disabled_rules().any(|rule| rule == "expiry");
     let lease_us = if expires { number(setting::TTL_US).saturating_mul(3) } else { 0 };
     let retries_us =
-        number(setting::RETRY_US).saturating_add(settings.range(setting::BACKOFF_US).1).saturating_mul(10);
+        number(setting::RETRY_US).saturating_add(settings.read(setting::BACKOFF_US).1).saturating_mul(10);
     let session_us = number(setting::SESSION_TIMEOUT_US).max(number(setting::SESSION_LEAST_US));
     let session_us = session_us.saturating_add(number(setting::SESSION_TICK_US)).saturating_mul(3);
     let chubby_us =

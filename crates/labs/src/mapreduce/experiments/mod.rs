@@ -4,12 +4,13 @@
 pub(super) mod cli_tool;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
-use faultscope_protocol::mapreduce::{BlockId, Params, Stable};
+use faultscope_framework::lab::schema::Preset;
+use faultscope_framework::without;
+use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 use strings::experiment;
 
@@ -24,10 +25,6 @@ mod strings {
 
 const WORKERS: u64 = 6;
 const REPLICAS: u64 = 3;
-
-fn overrides(pairs: &[(&'static str, &str)]) -> SettingOverrides {
-    pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
-}
 
 fn at(at_us: u64, action: Action) -> ScheduledAction {
     ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
@@ -60,7 +57,7 @@ fn block_loss_series(wiped: u64) -> TrialSeries {
             }
             let mut run = trial_run(
                 &MAPREDUCE,
-                &overrides(&[(lab_setting::JOBS.key, "0"), (lab_setting::BLOCKS.key, "1")]),
+                &[lab_setting::JOBS.preset(0), lab_setting::BLOCKS.preset(1)],
                 seed,
                 actions,
             );
@@ -87,7 +84,8 @@ fn straggler_series(slow_ms: u64) -> TrialSeries {
         // The paper measured a different cluster, so its figure is only quoted in the description.
         statistics: vec![ReportedStatistic::new(Statistic::Mean)],
         trial: Box::new(move |seed| {
-            let [with, without] = ["none", "backup"].map(|rule| job_duration_us(rule, slow_ms * 1_000, seed));
+            let [with, without] = [without![], without![Rule::Backup]]
+                .map(|rules| job_duration_us(rules, slow_ms * 1_000, seed));
             match with.zip(without) {
                 Some((with, without)) => TrialSample::Value(without as f64 / with as f64 - 1.0),
                 None => TrialSample::Discarded,
@@ -97,16 +95,12 @@ fn straggler_series(slow_ms: u64) -> TrialSeries {
 }
 
 /// Returns the duration of a job with one slow worker.
-fn job_duration_us(without: &str, slow_us: u64, seed: u64) -> Option<u64> {
+fn job_duration_us(disabled_rules: Preset, slow_us: u64, seed: u64) -> Option<u64> {
     const BEGIN_US: u64 = 200_000;
     let node = NodeId::server(2 + KeyedRandom::new(seed, "slow", 0, 0).below(WORKERS as u32) as u16);
     let slow = at(BEGIN_US, Action::Processor { node, low_us: slow_us, high_us: slow_us });
     // The long timeout keeps the slow worker from being presumed dead.
-    let set = overrides(&[
-        (lab_setting::JOBS.key, "1"),
-        (DISABLED_RULES_KEY, without),
-        (lab_setting::DEAD_US.key, "10000000"),
-    ]);
+    let set = [lab_setting::JOBS.preset(1), disabled_rules, lab_setting::DEAD_US.preset(10_000_000)];
     let mut run: Run = trial_run(&MAPREDUCE, &set, seed, vec![slow]);
     let mut ended_us = None;
     run.play_with_observer(60_000_000, 200_000, |state, step| {
@@ -182,9 +176,8 @@ enum JobOutcome {
 /// Runs a job, crashing the worker of its first map task `kills` times.
 fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOutcome> {
     const BEGIN_US: u64 = 500_000;
-    let settings: Vec<_> = product.settings().collect();
     let count = Action::Command { node: NodeId::server(1), tokens: vec!["count".to_owned()] };
-    let mut run = trial_run(&LINEAGE, &overrides(&settings), seed, vec![at(BEGIN_US, count)]);
+    let mut run = trial_run(&LINEAGE, &product.overrides(), seed, vec![at(BEGIN_US, count)]);
     let (mut killed, mut seen_attempts) = (0, 0);
     for round in 1..1_000 {
         let now_us = BEGIN_US + round * 5_000;

@@ -23,8 +23,8 @@ impl LabAssumptions for MultiPaxosModel {
             SettingConstraint {
                 description: FREQUENT_HEARTBEATS,
                 holds: |settings| {
-                    settings.number(setting::SUSPECT_US)
-                        > settings.number(setting::ALIVE_US) + settings.round_trip_us()
+                    settings.read(setting::SUSPECT_US)
+                        > settings.read(setting::ALIVE_US) + settings.round_trip_us()
                 },
             },
         ]

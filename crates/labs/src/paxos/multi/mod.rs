@@ -23,8 +23,5 @@ type Step<'a> = TypedStep<'a, MultiPaxosNode>;
 
 const GUARANTEES: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
 
-pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> = VariantRow {
-    info: &variant::MULTI.correct(ASSUMPTIONS, GUARANTEES),
-    preset: &[],
-    model: MultiPaxosModel,
-};
+pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> =
+    variant::MULTI.correct(ASSUMPTIONS, GUARANTEES).row(MultiPaxosModel);

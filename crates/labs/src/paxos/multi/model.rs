@@ -17,7 +17,7 @@ use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 use super::World;
 use super::properties::all;
 use super::strings::{argument, command, command_name, setting};
-use crate::paxos::model::{MAX_PROPOSERS, backoff_strategy, stall_reason};
+use crate::paxos::model::stall_reason;
 use crate::paxos::strings::setting as shared;
 
 /// The model of Multi-Paxos.
@@ -25,8 +25,6 @@ pub(in crate::paxos) struct MultiPaxosModel;
 
 /// The keys of the replicated map.
 const KEYS: &[&str] = &["x", "y", "z"];
-/// The maximum number of commands per client.
-const MAX_COMMANDS: u64 = 1_000_000;
 
 const KEY: Argument = argument::KEY.argument(ArgumentKind::Choice(KEYS));
 
@@ -61,21 +59,20 @@ impl LabModel for MultiPaxosModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::PROPOSERS.number(1..=MAX_PROPOSERS, 2),
-            shared::ACCEPTORS.number(1..=7, 3),
-            shared::LEARNERS.number(0..=3, 1),
-            setting::CLIENTS.number(0..=3, 2),
-            setting::COMMANDS.number(0..=MAX_COMMANDS, MAX_COMMANDS),
-            setting::PHASE_TIMEOUT_US.micros(defaults.phase_timeout_us),
-            shared::BACKOFF.choice(),
-            shared::BACKOFF_US.range(defaults.backoff_us),
-            setting::ALIVE_US.micros(defaults.alive_us),
-            setting::SUSPECT_US.micros(defaults.suspect_us),
-            setting::QUERY_US.micros(defaults.query_us),
-            shared::CLIENT_RETRY_US.micros(defaults.client_retry_us),
-            setting::THINK_US.range((5_000, 25_000)),
+            setting::PROPOSERS.schema(),
+            shared::ACCEPTORS.with_default(Params::DEFAULT.acceptors).schema(),
+            shared::LEARNERS.with_default(Params::DEFAULT.learners).schema(),
+            setting::CLIENTS.schema(),
+            setting::COMMANDS.schema(),
+            setting::PHASE_TIMEOUT_US.schema(),
+            shared::BACKOFF.schema(),
+            shared::BACKOFF_US.with_default(Params::DEFAULT.backoff_us).schema(),
+            setting::ALIVE_US.schema(),
+            setting::SUSPECT_US.schema(),
+            setting::QUERY_US.schema(),
+            shared::CLIENT_RETRY_US.with_default(Params::DEFAULT.client_retry_us).schema(),
+            setting::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((5_000, 10_000), (1_000, 2_000)));
@@ -90,12 +87,12 @@ impl LabModel for MultiPaxosModel {
             workload: Some(settings.workload(
                 5_000..15_000,
                 setting::THINK_US,
-                settings.number(setting::COMMANDS),
+                settings.read(setting::COMMANDS),
                 next_command,
             )),
             parse_command,
         };
-        ClusterSpec::new(&roles, settings.number(setting::CLIENTS) as u16, factory)
+        ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
@@ -110,15 +107,15 @@ impl LabModel for MultiPaxosModel {
 fn build_params(settings: &Settings) -> Params {
     Params {
         without: settings.disabled_rule_mask(),
-        proposers: settings.number(setting::PROPOSERS) as u16,
-        acceptors: settings.number(shared::ACCEPTORS) as u16,
-        learners: settings.number(shared::LEARNERS) as u16,
-        phase_timeout_us: settings.number(setting::PHASE_TIMEOUT_US),
-        backoff: backoff_strategy(settings),
-        backoff_us: settings.range(shared::BACKOFF_US),
-        alive_us: settings.number(setting::ALIVE_US),
-        suspect_us: settings.number(setting::SUSPECT_US),
-        query_us: settings.number(setting::QUERY_US),
-        client_retry_us: settings.number(shared::CLIENT_RETRY_US),
+        proposers: settings.read(setting::PROPOSERS),
+        acceptors: settings.read(shared::ACCEPTORS),
+        learners: settings.read(shared::LEARNERS),
+        phase_timeout_us: settings.read(setting::PHASE_TIMEOUT_US),
+        backoff: settings.read(shared::BACKOFF),
+        backoff_us: settings.read(shared::BACKOFF_US),
+        alive_us: settings.read(setting::ALIVE_US),
+        suspect_us: settings.read(setting::SUSPECT_US),
+        query_us: settings.read(setting::QUERY_US),
+        client_retry_us: settings.read(shared::CLIENT_RETRY_US),
     }
 }

@@ -47,8 +47,8 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
 
 /// Returns the time after which an unfinished attempt is overdue: ten phase timeouts, each with a backoff.
 pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
-    let timeout_us = settings.number(setting::PHASE_TIMEOUT_US);
-    (timeout_us.saturating_add(settings.range(setting::BACKOFF_US).1)).saturating_mul(10)
+    let timeout_us = settings.read(setting::PHASE_TIMEOUT_US);
+    (timeout_us.saturating_add(settings.read(setting::BACKOFF_US).1)).saturating_mul(10)
 }
 
 /// Checks that at most one value is chosen per instance.

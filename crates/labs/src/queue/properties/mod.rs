@@ -17,7 +17,7 @@ use super::{Node, Step, World, query};
 
 /// Returns the properties that apply under these settings.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let has_transactions = settings.choice(setting::TRANSACTIONS) == setting::Transactions::On;
+    let has_transactions = settings.read(setting::TRANSACTIONS);
     let mut all = vec![
         Property::new(
             "committed-kept",
@@ -43,7 +43,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
             TypedMonitor::boxed(GapMonitor::default(), no_gap),
         ));
     }
-    if settings.number(setting::CONSUMERS) > 0 {
+    if settings.read(setting::CONSUMERS) > 0 {
         all.extend([
             Property::new("one-owner", PropertyKind::Always, TypedMonitor::boxed((), one_owner)),
             Property::new(
@@ -75,7 +75,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
                 TypedMonitor::boxed((), no_hanging_transaction),
             ),
         ]);
-        if settings.number(setting::CONSUMERS) > 0 {
+        if settings.read(setting::CONSUMERS) > 0 {
             all.push(Property::new(
                 "aborted-unread",
                 PropertyKind::Always,

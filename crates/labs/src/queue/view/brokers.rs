@@ -88,7 +88,7 @@ pub(super) fn draw(
         };
         let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(id, NodeShape::Box) };
         if style.status_tint == Tint::Neutral
-            && diagram.settings().number(setting::FLUSH_US) < MIN_SHOWN_FLUSH_US
+            && diagram.settings().read(setting::FLUSH_US) < MIN_SHOWN_FLUSH_US
         {
             style.status.clear();
         }

@@ -153,7 +153,7 @@ impl LabView for QueueModel {
         vec![
             Control::command(strings::SEND_RECORD, &world, producer, &format!("send.{value}.1")),
             // Without a workload, consumers poll only on command.
-            match settings.number(setting::SENDS) {
+            match settings.read(setting::SENDS) {
                 0 => Control::command(strings::POLL, &world, consumer, command_name::POLL),
                 _ => Control::crash(strings::CRASH_CONSUMER, &world, consumer),
             },

@@ -9,8 +9,8 @@ mod view;
 
 use faultscope_framework::lab::SettingConstraint;
 use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
-use faultscope_protocol::queue::work_queue::WorkQueueNode;
+use faultscope_framework::without;
+use faultscope_protocol::queue::work_queue::{Rule, WorkQueueNode};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -33,37 +33,31 @@ const LOST_BEFORE_FLUSH: &str = "queue:persistent-only;r1;s1;publishes=0;latency
 const CONFIRMED_KEPT: &str = "confirmed-kept";
 const WORK_DONE: &str = "work-done";
 
-pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> = VariantRow {
-    info: &variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]),
-    preset: &[],
-    model: WorkQueueModel {
+pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> =
+    variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]).row(WorkQueueModel {
         setting_constraints: &[SettingConstraint {
             description: strings::NEVER_DROPPED,
-            holds: |settings| settings.number(setting::DELIVERY_LIMIT) == 0,
+            holds: |settings| settings.read(setting::DELIVERY_LIMIT) == 0,
         }],
-    },
-};
-pub(super) static AUTO_ACK: VariantRow<WorkQueueModel> = VariantRow {
-    info: &variant::AUTO_ACK.naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE]),
-    preset: &[(DISABLED_RULES_KEY, "acknowledge")],
-    model: WorkQueueModel { setting_constraints: &[] },
-};
-pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = VariantRow {
-    info: &variant::CONFIRMS.correct(ASSUMPTIONS, &[CONFIRMED_KEPT]),
-    preset: &[(setting::WORKERS.key, "1"), (setting::PUBLISHERS.key, "2"), (shared::WORK_US.key, "200000")],
-    model: WorkQueueModel {
+    });
+pub(super) static AUTO_ACK: VariantRow<WorkQueueModel> = variant::AUTO_ACK
+    .naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE])
+    .row(WorkQueueModel { setting_constraints: &[] })
+    .preset(&[without![Rule::Acknowledge]]);
+pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = variant::CONFIRMS
+    .correct(ASSUMPTIONS, &[CONFIRMED_KEPT])
+    .row(WorkQueueModel {
         // A delivery limit is allowed, since this variant does not claim `work-done`.
         setting_constraints: &[],
-    },
-};
-pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = VariantRow {
-    info: &variant::PERSISTENT_ONLY.naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT]),
-    preset: &[
-        (setting::WORKERS.key, "1"),
-        (setting::PUBLISHERS.key, "2"),
-        (shared::WORK_US.key, "200000"),
-        (DISABLED_RULES_KEY, "confirm"),
-        (shared::FLUSH_US.key, "1000000"),
-    ],
-    model: WorkQueueModel { setting_constraints: &[] },
-};
+    })
+    .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), shared::WORK_US.preset(200_000)]);
+pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = variant::PERSISTENT_ONLY
+    .naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT])
+    .row(WorkQueueModel { setting_constraints: &[] })
+    .preset(&[
+        setting::WORKERS.preset(1),
+        setting::PUBLISHERS.preset(2),
+        shared::WORK_US.preset(200_000),
+        without![Rule::Confirm],
+        shared::FLUSH_US.preset(1_000_000),
+    ]);

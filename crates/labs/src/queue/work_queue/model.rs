@@ -6,8 +6,8 @@ use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{
-    Argument, ArgumentKind, CommandSchema, CommandTarget, MAX_DURATION_US, ParsedCommand, Setting, Settings,
-    disabled_rules_setting, engine, engine_settings, preset,
+    Argument, ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings,
+    disabled_rules_setting, engine, engine_settings, with_presets,
 };
 use faultscope_framework::lab::{ClusterSpec, SettingConstraint};
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
@@ -46,55 +46,54 @@ impl LabModel for WorkQueueModel {
     const COMMANDS: &'static [CommandSchema] = COMMANDS;
 
     fn settings(&self) -> Vec<Setting> {
-        let defaults = Params::default();
         let mut settings = vec![
-            setting::PUBLISHERS.number(0..=3, 1),
-            setting::WORKERS.number(0..=5, 3),
-            setting::PUBLISHES.number(0..=1_000_000, 1_000_000),
-            setting::PREFETCH.number(1..=20, u64::from(defaults.prefetch)),
-            setting::DELIVERY_LIMIT.number(0..=20, 0),
-            setting::POISON.number(0..=MAX_VALUE, 0),
-            setting::DUPLICATES_US.micros(0).within(0..=MAX_DURATION_US),
-            setting::IDLE_US.micros(0).within(0..=MAX_DURATION_US),
-            shared::WORK_US.micros(defaults.work_us).within(0..=MAX_DURATION_US),
-            shared::FLUSH_US.micros(200_000).within(0..=MAX_DURATION_US),
-            shared::HEARTBEAT_US.micros(defaults.heartbeat_us),
-            shared::SESSION_US.micros(defaults.session_us),
-            shared::REQUEST_US.micros(defaults.request_us),
-            shared::THINK_US.range((30_000, 50_000)),
+            setting::PUBLISHERS.schema(),
+            setting::WORKERS.schema(),
+            setting::PUBLISHES.schema(),
+            setting::PREFETCH.schema(),
+            setting::DELIVERY_LIMIT.schema(),
+            setting::POISON.schema(),
+            setting::DUPLICATES_US.schema(),
+            setting::IDLE_US.schema(),
+            shared::WORK_US.with_default(Params::DEFAULT.work_us).schema(),
+            shared::FLUSH_US.with_default(200_000).schema(),
+            shared::HEARTBEAT_US.with_default(Params::DEFAULT.heartbeat_us).schema(),
+            shared::SESSION_US.with_default(Params::DEFAULT.session_us).schema(),
+            shared::REQUEST_US.with_default(Params::DEFAULT.request_us).schema(),
+            shared::THINK_US.schema(),
             disabled_rules_setting(Rule::SWITCHABLE),
         ];
         settings.extend(engine_settings((1_000, 3_000), (500, 1_500)));
-        preset(settings, &[(engine::FIFO.key, engine::Fifo::Kept.id())])
+        with_presets(settings, &[engine::FIFO.preset(true)])
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<WorkQueueNode> {
         let params = Params {
             without: settings.disabled_rule_mask(),
-            prefetch: settings.number(setting::PREFETCH) as u16,
-            delivery_limit: settings.number(setting::DELIVERY_LIMIT) as u32,
-            poison: settings.number(setting::POISON) as u32,
-            duplicates_us: settings.number(setting::DUPLICATES_US),
-            idle_us: settings.number(setting::IDLE_US),
-            work_us: settings.number(shared::WORK_US),
-            heartbeat_us: settings.number(shared::HEARTBEAT_US),
-            session_us: settings.number(shared::SESSION_US),
-            request_us: settings.number(shared::REQUEST_US),
+            prefetch: settings.read(setting::PREFETCH),
+            delivery_limit: settings.read(setting::DELIVERY_LIMIT),
+            poison: settings.read(setting::POISON),
+            duplicates_us: settings.read(setting::DUPLICATES_US),
+            idle_us: settings.read(setting::IDLE_US),
+            work_us: settings.read(shared::WORK_US),
+            heartbeat_us: settings.read(shared::HEARTBEAT_US),
+            session_us: settings.read(shared::SESSION_US),
+            request_us: settings.read(shared::REQUEST_US),
         };
         let machine = TypedFactory {
             params: Arc::new(params),
             workload: Some(settings.workload(
                 5_000..15_000,
                 shared::THINK_US,
-                settings.number(setting::PUBLISHES),
+                settings.read(setting::PUBLISHES),
                 next_command,
             )),
             parse_command,
         };
-        let roles = [(1, BROKER), (settings.number(setting::WORKERS) as u16, WORKER)];
-        let clients = settings.number(setting::PUBLISHERS) as u16;
+        let roles = [(1, BROKER), (settings.read(setting::WORKERS), WORKER)];
+        let clients = settings.read(setting::PUBLISHERS);
         ClusterSpec {
-            writeback_delay_us: settings.number(shared::FLUSH_US),
+            writeback_delay_us: settings.read(shared::FLUSH_US),
             ..ClusterSpec::new(&roles, clients, machine)
         }
     }

@@ -19,7 +19,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         PropertyKind::Always,
         TypedMonitor::boxed(stored, confirmed_kept),
     )];
-    if settings.number(setting::WORKERS) > 0 {
+    if settings.read(setting::WORKERS) > 0 {
         all.extend([
             Property::new(
                 "work-done",

@@ -136,7 +136,7 @@ impl LabView for QuorumModel {
         // A value above every stored one makes the new write distinguishable.
         let stored = world.servers().filter_map(|node| storage(node)?.0.get(&1)).flatten();
         let highest = stored.flat_map(|record| &record.items).max().map_or(0, |&item| u64::from(item));
-        let sizes = 1..=settings.number(setting::REPLICAS);
+        let sizes = 1..=u64::from(settings.read(setting::REPLICAS));
         vec![
             Control::command(
                 strings::SEND_WRITE,

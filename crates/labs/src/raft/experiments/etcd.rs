@@ -117,9 +117,8 @@ fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (TrialSamp
     let uses_pre_vote = product.name == PRE_VOTE.name;
     let variant: &dyn Variant = if uses_pre_vote { &CHECK_QUORUM_PREVOTE } else { &CHECK_QUORUM };
     // The reference was measured over loopback.
-    let loopback = (engine::LATENCY_US.key, "100-200");
-    let overrides: Vec<_> =
-        product.settings().chain([loopback]).map(|(key, value)| (key, value.to_owned())).collect();
+    let loopback = engine::LATENCY_US.preset((100, 200));
+    let overrides: Vec<_> = product.overrides().into_iter().chain([loopback]).collect();
     let mut run = trial_run(variant, &overrides, seed, actions);
     run.play_until(from_us, u64::MAX);
     let outage = first_outage(&mut run, from_us);

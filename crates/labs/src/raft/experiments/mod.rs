@@ -3,12 +3,12 @@
 pub(super) mod etcd;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides, after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings, engine};
+use faultscope_framework::lab::schema::{Preset, Setting, Settings, engine};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
 use strings::{experiment, setting};
 
@@ -16,6 +16,8 @@ use super::strings::setting as lab_setting;
 use super::{BASIC, query};
 
 mod strings {
+    use faultscope_protocol::raft::Params;
+
     include!(concat!(env!("OUT_DIR"), "/raft/experiments.rs"));
 }
 
@@ -52,20 +54,12 @@ const PAPER: LocalizedText = strings::PAPER;
 
 fn downtime_settings() -> Vec<Setting> {
     vec![
-        servers_setting(),
-        setting::ELECTION_TIMEOUT_US.range((0, 0)).within(2_000..=10_000_000),
-        latency_setting((2_000, 4_000)),
-        setting::DISK_US.range((0, 0)).within(0..=10_000_000),
-        setting::LOGS.choice(),
+        setting::SERVERS.schema(),
+        setting::ELECTION_TIMEOUT_US.schema(),
+        setting::LATENCY_US.schema(),
+        setting::DISK_US.schema(),
+        setting::UNEQUAL_LOGS.schema(),
     ]
-}
-
-fn servers_setting() -> Setting {
-    setting::SERVERS.number(3..=9, 5)
-}
-
-fn latency_setting(default: (u64, u64)) -> Setting {
-    setting::LATENCY_US.range(default).within(0..=10_000_000)
 }
 
 fn downtime_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
@@ -75,17 +69,9 @@ fn downtime_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
             settings,
             (low_us, high_us),
             vec![
-                (lab_setting::HEARTBEAT_US.key, heartbeat_us.to_string()),
-                (engine::DISK_US.key, format_range(settings.range(setting::DISK_US))),
-                (
-                    lab_setting::STARTING_LOGS.key,
-                    (if settings.choice(setting::LOGS) == setting::Logs::Equal {
-                        "empty"
-                    } else {
-                        "unequal"
-                    })
-                    .to_owned(),
-                ),
+                lab_setting::HEARTBEAT_US.preset(heartbeat_us),
+                engine::DISK_US.preset(settings.read(setting::DISK_US)),
+                lab_setting::UNEQUAL_LOGS.preset(settings.read(setting::UNEQUAL_LOGS)),
             ],
         );
         let published = published
@@ -101,8 +87,8 @@ fn downtime_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
             trial: Box::new(move |seed| cluster.downtime(seed, heartbeat_us)),
         }
     };
-    let max_latency_us = settings.range(setting::LATENCY_US).1;
-    match settings.range(setting::ELECTION_TIMEOUT_US) {
+    let max_latency_us = settings.read(setting::LATENCY_US).1;
+    match settings.read(setting::ELECTION_TIMEOUT_US) {
         (0, 0) if max_latency_us > MIN_PUBLISHED_TIMEOUT_US => Err(strings::SLOWER_THAN_PRINTED),
         (0, 0) => Ok((PUBLISHED.iter())
             .map(|&((low, high), published)| series((low * 1_000, high * 1_000), published))
@@ -127,31 +113,28 @@ fn with_default_statistics(
     defaults.iter().map(reported).collect()
 }
 
-/// Formats a range in run spec syntax.
-fn format_range((low, high): (u64, u64)) -> String {
-    format!("{low}-{high}")
-}
-
 /// Measures the time to elect the first leader over a wide-area network (dissertation, chapter 9).
 pub(super) static WAN: Experiment = experiment::RAFT_WAN.build(
     10_000,
-    || vec![servers_setting(), timeouts_setting((300_000, 600_000)), latency_setting((30_000, 40_000))],
+    || {
+        vec![
+            setting::SERVERS.schema(),
+            setting::TIMEOUTS_US.with_default((300_000, 600_000)).schema(),
+            setting::LATENCY_US.with_default((30_000, 40_000)).schema(),
+        ]
+    },
     wan_series,
 );
 
-fn timeouts_setting(default: (u64, u64)) -> Setting {
-    setting::TIMEOUTS_US.range(default).within(2_000..=10_000_000)
-}
-
 fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let servers = settings.number(setting::SERVERS);
+    let servers = settings.read(setting::SERVERS);
     let series = |down: u64| {
-        let cluster = Cluster::new(settings, settings.range(setting::ELECTION_TIMEOUT_US), Vec::new());
+        let cluster = Cluster::new(settings, settings.read(setting::ELECTION_TIMEOUT_US), Vec::new());
         // The published value applies only to this configuration.
         let is_published = down == 1
             && servers == 5
-            && settings.range(setting::LATENCY_US) == (30_000, 40_000)
-            && settings.range(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
+            && settings.read(setting::LATENCY_US) == (30_000, 40_000)
+            && settings.read(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
         let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
         TrialSeries {
             name: format!("{down} / {servers} down"),
@@ -171,10 +154,10 @@ pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
     5_000,
     || {
         vec![
-            servers_setting(),
-            setting::DOWN.number(0..=4, 1),
-            timeouts_setting((150_000, 300_000)),
-            setting::LATENCIES_US.range((1_500, 45_000)).within(0..=10_000_000),
+            setting::SERVERS.schema(),
+            setting::DOWN.schema(),
+            setting::TIMEOUTS_US.schema(),
+            setting::LATENCIES_US.schema(),
         ]
     },
     split_vote_series,
@@ -184,18 +167,18 @@ pub(super) static SPLIT_VOTES: Experiment = experiment::RAFT_SPLIT_VOTES.build(
 const LATENCY_STEPS: u64 = 6;
 
 fn split_vote_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let (servers, down) = (settings.number(setting::SERVERS), settings.number(setting::DOWN));
+    let (servers, down) = (settings.read(setting::SERVERS), settings.read(setting::DOWN));
     if down > (servers - 1) / 2 {
         return Err(strings::NO_MAJORITY);
     }
-    let (low_us, high_us) = settings.range(setting::ELECTION_TIMEOUT_US);
-    let (min_us, max_us) = settings.range(setting::LATENCY_US);
+    let (low_us, high_us) = settings.read(setting::ELECTION_TIMEOUT_US);
+    let (min_us, max_us) = settings.read(setting::LATENCY_US);
     if low_us >= high_us || max_us > low_us {
         return Err(strings::NO_RANGE);
     }
     let series = |index: u64| {
         let latency_us = min_us + (max_us - min_us) * index / (LATENCY_STEPS - 1);
-        let latency = (engine::LATENCY_US.key, format_range((latency_us, latency_us)));
+        let latency = engine::LATENCY_US.preset((latency_us, latency_us));
         let cluster = Cluster::new(settings, (low_us, high_us), vec![latency]);
         let fraction = latency_us as f64 / (high_us - low_us) as f64;
         let reference = ReferenceValue {
@@ -237,20 +220,20 @@ struct Cluster {
     servers: u64,
     latency_us: (u64, u64),
     trial_limit_us: u64,
-    overrides: SettingOverrides,
+    overrides: Vec<Preset>,
 }
 
 impl Cluster {
-    fn new(settings: &Settings, timeout_us: (u64, u64), overrides: SettingOverrides) -> Self {
-        let servers = settings.number(setting::SERVERS);
+    fn new(settings: &Settings, timeout_us: (u64, u64), overrides: Vec<Preset>) -> Self {
+        let servers = settings.read(setting::SERVERS);
         let base = [
-            (lab_setting::SERVERS.key, servers.to_string()),
-            (lab_setting::CLIENTS.key, "0".to_owned()),
-            (engine::LATENCY_US.key, format_range(settings.range(setting::LATENCY_US))),
-            (engine::DISK_US.key, format_range((0, 0))),
-            (lab_setting::ELECTION_TIMEOUT_US.key, format_range(timeout_us)),
+            lab_setting::SERVERS.preset(servers as u16),
+            lab_setting::CLIENTS.preset(0),
+            engine::LATENCY_US.preset(settings.read(setting::LATENCY_US)),
+            engine::DISK_US.preset((0, 0)),
+            lab_setting::ELECTION_TIMEOUT_US.preset(timeout_us),
         ];
-        let latency_us = settings.range(setting::LATENCY_US);
+        let latency_us = settings.read(setting::LATENCY_US);
         let trial_limit_us = TRIAL_LIMIT_US.max(timeout_us.1.saturating_mul(TRIAL_LIMIT_TIMEOUTS));
         Self { servers, latency_us, trial_limit_us, overrides: base.into_iter().chain(overrides).collect() }
     }
@@ -582,7 +565,7 @@ mod tests {
         for (servers, timeout_us, latency_us, unequal_logs) in SETTINGS {
             let mut settings = settings(downtime_settings, servers, timeout_us, latency_us);
             if !unequal_logs {
-                settings.set(setting::LOGS.key, SettingValue::Choice(1, "equal"));
+                settings.set(setting::UNEQUAL_LOGS.key, SettingValue::Choice(1, "equal"));
             }
             let model_mean = |errors: MeasurementErrors| {
                 let trials = (1..=1_500).map(|seed| {

@@ -3,7 +3,7 @@
 mod products;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{SettingOverrides as Pairs, trial_run};
+use faultscope_framework::lab::config_builder::trial_run;
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -35,16 +35,12 @@ fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatist
     vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(ReferenceValue { value, source }) }]
 }
 
-fn overrides(pairs: &[(&'static str, &str)]) -> Pairs {
-    pairs.iter().map(|(key, value)| (*key, (*value).to_owned())).collect()
-}
-
 /// Measures the growth in lag of a standby that applies writes more slowly than they arrive.
 pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
     5,
-    || vec![setting::APPLY_US.micros(100_000).within(1_000..=10_000_000)],
+    || vec![setting::APPLY_US.schema()],
     |settings: &Settings| {
-        let apply_us = settings.number(setting::APPLY_US);
+        let apply_us = settings.read(setting::APPLY_US);
         let mut series: Vec<TrialSeries> = [15, 30, 60].map(|seconds| lag_series(apply_us, seconds)).into();
         series.push(latency_ratio_series(apply_us, 60));
         Ok(series)
@@ -52,13 +48,14 @@ pub(super) static REPLICA_LAG: Experiment = experiment::REPLICA_LAG.build(
 );
 
 fn lag_run(apply_us: u64, seed: u64) -> Run {
-    let mut set = overrides(&[
-        (lab_setting::CLIENTS.key, "1"),
-        (engine::LATENCY_US.key, "1000-1000"),
-        (engine::DISK_US.key, "0-0"),
-    ]);
-    set.push((lab_setting::THINK_US.key, format!("{0}-{0}", PERIOD_US - 2_000)));
-    set.push((lab_setting::APPLY_US.key, apply_us.to_string()));
+    let think_us = PERIOD_US - 2_000;
+    let set = [
+        lab_setting::CLIENTS.preset(1),
+        engine::LATENCY_US.preset((1_000, 1_000)),
+        engine::DISK_US.preset((0, 0)),
+        lab_setting::THINK_US.preset((think_us, think_us)),
+        lab_setting::APPLY_US.preset(apply_us),
+    ];
     trial_run(&ASYNC, &set, seed, Vec::new())
 }
 

@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Preset, Settings};
 use faultscope_protocol::replication::{Note, Reply, Write};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
 
@@ -78,13 +78,11 @@ pub(in crate::replication) const PRODUCTS: &[ProductPreset] =
 fn product_run(
     variant: &dyn Variant,
     product: &ProductPreset,
-    overrides: &[(&'static str, &str)],
+    overrides: &[Preset],
     seed: u64,
     actions: &[(u64, &str)],
 ) -> Run {
-    let owned = |(key, value): (&'static str, &str)| (key, value.to_owned());
-    let mut set: Vec<_> = product.settings().map(owned).collect();
-    set.extend(overrides.iter().copied().map(owned));
+    let set = [&product.overrides(), overrides].concat();
     let schedule = |&(at_us, action): &(u64, &str)| {
         Some(ScheduledAction {
             time: ActionTime { at_us, after_steps: 0 },
@@ -180,7 +178,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
         [(at_us, "do.c1.write"), (at_us + 1, read.as_str())]
     });
     let commands: Vec<(u64, &str)> = commands.collect();
-    let mut run = product_run(&QUORUM_ACK, product, &[(lab_setting::OPERATIONS.key, "0")], seed, &commands);
+    let mut run = product_run(&QUORUM_ACK, product, &[lab_setting::OPERATIONS.preset(0)], seed, &commands);
     let (mut last, mut missed) = (None, 0);
     run.play_with_observer(SECOND_US / 5, u64::MAX, |_, step| match reply_in(step.into()) {
         Some(Reply::Written { write }) => last = Some(write),
@@ -201,16 +199,16 @@ pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
         };
         let rows = ReportedStatistic::with_reference(Statistic::MEDIAN, 33.5, strings::POSTGRES);
         Ok(vec![
-            share("PostgreSQL, 1 + 1", "1", 1.0, strings::POSTGRES),
-            share("PostgreSQL, 1 + 2", "2", 0.0, strings::FORMULA),
+            share("PostgreSQL, 1 + 1", 1, 1.0, strings::POSTGRES),
+            share("PostgreSQL, 1 + 2", 2, 0.0, strings::FORMULA),
             series("PostgreSQL, 1 + 1, rows", SampleUnit::Count, rows, |seed| {
-                Some(lost_writes(seed, "1")? as f64)
+                Some(lost_writes(seed, 1)? as f64)
             }),
         ])
     });
 
 /// Returns the number of acknowledged writes that the new primary lacks after `ask` standbys were consulted.
-fn lost_writes(seed: u64, ask: &str) -> Option<usize> {
+fn lost_writes(seed: u64, ask: u16) -> Option<usize> {
     const WRITES: usize = 60;
     let cut_us = 60_000 + KeyedRandom::new(seed, "cut", 0, 0).in_range(&(0..10_000));
     let slow_links = [(1_000, "latency.n1-n3.20100-20150"), (1_000, "latency.n2-n4.20100-20150")];
@@ -218,7 +216,7 @@ fn lost_writes(seed: u64, ask: &str) -> Option<usize> {
     let writes = ["do.c1.write", "do.c2.write", "do.c3.write"].map(|write| [(2_000, write); WRITES]);
     let actions: Vec<_> =
         slow_links.into_iter().chain(writes.into_iter().flatten()).chain([(cut_us, "cut.n1")]).collect();
-    let overrides = [(lab_setting::ASK.key, ask), (lab_setting::OPERATIONS.key, "0")];
+    let overrides = [lab_setting::ASK.preset(ask), lab_setting::OPERATIONS.preset(0)];
     let mut run = product_run(&QUORUM_ACK, &POSTGRES_ANY, &overrides, seed, &actions);
     let mut acknowledged: Vec<Write> = Vec::new();
     let mut lost = None;
@@ -313,8 +311,8 @@ mod tests {
     #[test]
     fn promotion_without_overlap_loses_rows() {
         for seed in 0..3 {
-            assert!(lost_writes(seed, "1") > Some(0), "{seed}");
-            assert_eq!(lost_writes(seed, "2"), Some(0), "{seed}");
+            assert!(lost_writes(seed, 1) > Some(0), "{seed}");
+            assert_eq!(lost_writes(seed, 2), Some(0), "{seed}");
         }
     }
 

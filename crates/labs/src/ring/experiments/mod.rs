@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
 use faultscope_sim::KeyedRandom;
 use strings::{experiment, setting};
@@ -21,16 +21,12 @@ pub(super) use proxies::{CONFIGURATION, NUMBERED_KEYS, PRODUCTS};
 
 /// The variation in ring shares, by number of virtual nodes.
 pub(super) static BALANCE: Experiment =
-    experiment::RING_BALANCE.build(400, || vec![nodes_setting(10)], balance_series);
+    experiment::RING_BALANCE.build(400, || vec![setting::NODES.schema()], balance_series);
 
 const VIRTUAL_NODES: [u32; 7] = [1, 2, 5, 10, 40, 100, 200];
 
-fn nodes_setting(default: u64) -> Setting {
-    setting::NODES.number(2..=100, default)
-}
-
 fn balance_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let nodes = settings.number(setting::NODES);
+    let nodes = settings.read(setting::NODES);
     let series = |virtual_nodes: u32| {
         let (n, v) = (nodes as f64, f64::from(virtual_nodes));
         let reference =
@@ -64,10 +60,10 @@ fn node_names(seed: u64, nodes: u64) -> impl Iterator<Item = String> {
 
 /// The number of comparisons per lookup.
 pub(super) static LOOKUP: Experiment =
-    experiment::RING_LOOKUP.build(200, || vec![nodes_setting(16)], lookup_series);
+    experiment::RING_LOOKUP.build(200, || vec![setting::NODES.with_default(16).schema()], lookup_series);
 
 fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let nodes = settings.number(setting::NODES);
+    let nodes = settings.read(setting::NODES);
     let series = |virtual_nodes: u32| {
         let points = nodes * u64::from(virtual_nodes);
         // A binary search plus one final comparison.
@@ -93,12 +89,12 @@ fn lookup_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText>
 /// The fraction of keys that move when a node joins.
 pub(super) static MOVEMENT: Experiment = experiment::RING_MOVEMENT.build(
     300,
-    || vec![nodes_setting(8), setting::KEYS.number(10..=100_000, 1_008)],
+    || vec![setting::NODES.with_default(8).schema(), setting::KEYS.schema()],
     movement_series,
 );
 
 fn movement_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let (nodes, keys) = (settings.number(setting::NODES), settings.number(setting::KEYS));
+    let (nodes, keys) = (settings.read(setting::NODES), settings.read(setting::KEYS));
     let series = |algorithm: Algorithm| {
         let value = expected_moved_fraction(algorithm, nodes, keys);
         let reference = ReferenceValue { value, source: strings::FORMULA };

@@ -85,14 +85,14 @@ impl<'a> Cluster<'a> {
 
     /// Returns the name of the key to trace, and whether it has too few replicas.
     fn traced_key(&self, diagram: &Diagram<'_>) -> Option<(String, bool)> {
-        let typed = diagram.settings().free_text(setting::LOOK_UP);
+        let typed = diagram.settings().read(setting::LOOK_UP);
         if !typed.is_empty() {
             return Some((typed.to_owned(), false));
         }
         if let Some((_, evidence)) = diagram.violation("distinct-replicas") {
             return evidence.iter().find(|(field, _)| *field == "key").map(|(_, name)| (name.clone(), true));
         }
-        let is_hot = diagram.settings().choice(setting::READS) == setting::Reads::Hot;
+        let is_hot = diagram.settings().read(setting::READS) == setting::Reads::Hot;
         let requested = self.history.requested_key.filter(|_| self.has_few_keys() && !self.is_changing());
         let hot = is_hot.then_some(self.params.key_ids().start + HOT_KEY);
         self.history.written_key.or(hot).or(requested).map(|key| (key_name(key), false))

@@ -69,7 +69,7 @@ impl LabView for RingModel {
         if !has_ring(cluster.params.algorithm) {
             return buckets::draw(&cluster, diagram, area);
         }
-        if diagram.settings().choice(setting::COMPARE) == setting::Compare::ModN {
+        if diagram.settings().read(setting::COMPARE) == setting::Compare::ModN {
             return comparison::draw(&cluster, diagram, area);
         }
         if area.width > (1.25 * area.height).max(hash_ring::MIN_NAMED_SIZE + MIN_PANEL_WIDTH + 12.0) {

@@ -136,7 +136,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
         let values = [("key", lookup.name.as_str()), ("server", &server)];
         if lookup.is_violation {
             remarks.push((fill(diagram, strings::TOO_FEW_REPLICAS, &values[..1]), ColorToken::Danger));
-        } else if !diagram.settings().free_text(setting::LOOK_UP).is_empty() {
+        } else if !diagram.settings().read(setting::LOOK_UP).is_empty() {
             remarks.push((fill(diagram, strings::BELONGS_TO, &values), ColorToken::Accent));
         }
     }

@@ -103,26 +103,29 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            locate: Localization::None,
-            scrape_us: 200_000,
-            scrape_timeout_us: 60_000,
-            hold_us: 500_000,
-            rules_us: 0,
-            lookback_us: 3_000_000,
-            stale_rounds: 0,
-            group_wait_us: 300_000,
-            group_interval_us: 1_500_000,
-            resolve_us: 1_200_000,
-            request_us: 60_000,
-            service_us: 3_000,
-            call_us: 60_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        locate: Localization::None,
+        scrape_us: 200_000,
+        scrape_timeout_us: 60_000,
+        hold_us: 500_000,
+        rules_us: 0,
+        lookback_us: 3_000_000,
+        stale_rounds: 0,
+        group_wait_us: 300_000,
+        group_interval_us: 1_500_000,
+        resolve_us: 1_200_000,
+        request_us: 60_000,
+        service_us: 3_000,
+        call_us: 60_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -88,23 +88,26 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            proposers: 2,
-            acceptors: 3,
-            learners: 1,
-            phase_timeout_us: 100_000,
-            backoff: Backoff::Random,
-            backoff_us: (10_000, 80_000),
-            alive_us: 50_000,
-            suspect_us: 180_000,
-            query_us: 60_000,
-            client_retry_us: 400_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        proposers: 2,
+        acceptors: 3,
+        learners: 1,
+        phase_timeout_us: 100_000,
+        backoff: Backoff::Random,
+        backoff_us: (10_000, 80_000),
+        alive_us: 50_000,
+        suspect_us: 180_000,
+        query_us: 60_000,
+        client_retry_us: 400_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

@@ -74,22 +74,25 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Self {
-        Self {
-            without: DisabledRules(0),
-            prefetch: 3,
-            delivery_limit: 0,
-            duplicates_us: 0,
-            idle_us: 0,
-            poison: 0,
-            work_us: 20_000,
-            heartbeat_us: 60_000,
-            session_us: 250_000,
-            request_us: 100_000,
-        }
+        Self::DEFAULT
     }
 }
 
 impl Params {
+    /// The default parameters, from which the lab's settings take their defaults.
+    pub const DEFAULT: Self = Self {
+        without: DisabledRules(0),
+        prefetch: 3,
+        delivery_limit: 0,
+        duplicates_us: 0,
+        idle_us: 0,
+        poison: 0,
+        work_us: 20_000,
+        heartbeat_us: 60_000,
+        session_us: 250_000,
+        request_us: 100_000,
+    };
+
     /// Returns whether `rule` is enabled.
     pub const fn is_enabled(&self, rule: Rule) -> bool {
         self.without.is_enabled(rule as u8)

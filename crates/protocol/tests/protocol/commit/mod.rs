@@ -4,7 +4,7 @@ mod random;
 mod world;
 
 use faultscope_core::{Message as _, NodeId, Outcome, Reply as _};
-use world::{CLIENT, World, t, transfer, without};
+use world::{CLIENT, TEST_PARAMS, World, t, transfer, without};
 
 use crate::test_cluster::n;
 use faultscope_protocol::commit::*;
@@ -137,7 +137,7 @@ fn vote_timeout_aborts() {
 
 #[test]
 fn work_before_the_vote_holds_locks_and_can_be_aborted() {
-    let mut world = World::with_participants(2, 1, Params { prepare_work_us: 50_000, ..Params::default() });
+    let mut world = World::with_participants(2, 1, Params { prepare_work_us: 50_000, ..TEST_PARAMS });
     world.transfer(&[2, 3], 10);
     world.settle();
     assert_eq!(states(&world, 2..4, 1), [Some(State::Working); 2]);

@@ -4,7 +4,7 @@
 use faultscope_core::DisabledRules;
 use faultscope_testing::by_tier;
 
-use super::world::{World, without};
+use super::world::{TEST_PARAMS, World, without};
 use crate::test_cluster::{ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
 use faultscope_protocol::commit::{BeginRecipient, Command, Params, Reply, Rule, TransferPart, Variant};
 
@@ -32,7 +32,7 @@ fn params(variant: Variant, seed: u64) -> Params {
         begin_attempts: 4,
         begins_at: if seed % 3 == 1 { BeginRecipient::Participant } else { BeginRecipient::Coordinator },
         faults: u16::from(variant == Variant::PaxosCommit),
-        ..Params::default()
+        ..TEST_PARAMS
     }
 }
 

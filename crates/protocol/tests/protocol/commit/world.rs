@@ -45,9 +45,19 @@ pub(super) fn transfer(participants: &[u16], amount: i64) -> Vec<TransferPart> {
     parts.map(|(&number, amount)| TransferPart { participant: n(number), account: 1, amount }).collect()
 }
 
+/// Parameters with equal timeouts and no work before a vote, which keep the tests' timelines simple.
+pub(super) const TEST_PARAMS: Params = Params {
+    vote_timeout_us: 200_000,
+    retry_us: 200_000,
+    inquiry_us: 200_000,
+    prepare_work_us: 0,
+    accounts: 10,
+    ..Params::DEFAULT
+};
+
 /// Returns 2PC parameters with `rule` disabled.
 pub(super) fn without(rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..Params::default() }
+    Params { without: DisabledRules(1 << rule as u64), ..TEST_PARAMS }
 }
 
 impl TestOracle<Commit> for CommitOracle {
@@ -117,7 +127,7 @@ impl World {
 
     pub(super) fn for_variant(variant: Variant, participants: u16) -> Self {
         let faults = u16::from(variant == Variant::PaxosCommit);
-        Self::with_participants(participants, 1, Params { variant, faults, ..Params::default() })
+        Self::with_participants(participants, 1, Params { variant, faults, ..TEST_PARAMS })
     }
 
     pub(super) fn two_phase(participants: u16) -> Self {

@@ -200,8 +200,20 @@ impl Cluster {
     }
 }
 
+/// Returns parameters without scheduled membership changes, so that each test makes its own.
+fn test_params() -> Params {
+    Params {
+        members: 0,
+        join_after_us: 0,
+        leave_after_us: 0,
+        batch_keys: 40,
+        retry_us: 100_000,
+        ..Params::default()
+    }
+}
+
 fn small_params(algorithm: Algorithm) -> Params {
-    Params { algorithm, keys: 160, batch_keys: 7, virtual_nodes: 8, ..Params::default() }
+    Params { algorithm, keys: 160, batch_keys: 7, virtual_nodes: 8, ..test_params() }
 }
 
 #[test]
@@ -561,7 +573,7 @@ fn naive_placement_moves_most_keys_and_causes_misses() {
 
 #[test]
 fn views_report_migration_progress() {
-    let mut cluster = Cluster::for_ring(Params { keys: 2000, ..Params::default() }, 8, 8, 0);
+    let mut cluster = Cluster::for_ring(Params { keys: 2000, ..test_params() }, 8, 8, 0);
     let before = cluster.coordinator().view().clone();
     cluster.add_node(n(9), 0);
     cluster.command(n(9), Command::Join);

@@ -50,9 +50,9 @@ pub(super) fn all() -> Vec<Property> {
 pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
     let [phase_us, suspect_us, retry_us] =
         [setting::PHASE_TIMEOUT_US, setting::SUSPECT_US, shared::CLIENT_RETRY_US]
-            .map(|key| settings.number(key));
-    let ballots_us = phase_us.saturating_add(settings.range(shared::BACKOFF_US).1).saturating_mul(10);
-    let client_retries_us = retry_us.saturating_mul(settings.number(setting::PROPOSERS) + 1);
+            .map(|key| settings.read(key));
+    let ballots_us = phase_us.saturating_add(settings.read(shared::BACKOFF_US).1).saturating_mul(10);
+    let client_retries_us = retry_us.saturating_mul(u64::from(settings.read(setting::PROPOSERS)) + 1);
     ballots_us.saturating_add(client_retries_us).saturating_add(suspect_us.saturating_mul(2))
 }
 
