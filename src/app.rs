@@ -2,6 +2,9 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::intent::{HistoryInput, Intent, ThemeChoice};
+use faultscope_controller::url::Route;
+use faultscope_controller::view::embed::expand_lab_id;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
 use faultscope_scene::Theme;
@@ -14,13 +17,12 @@ use yew::prelude::*;
 use crate::components::diagram::bench::BenchProps;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::history_dialog::HistoryProps;
-use crate::lazy::{self, ImportSource, PageContext, SharedRun, SharedRunError};
+use crate::lazy::{ImportSource, PageContext, SharedRun, SharedRunError};
 use crate::pages::home::HomeProps;
-use crate::platform::route::{Route, UrlWriter};
-use crate::platform::{embed, host, panic_screen};
-use crate::state::intent::{HistoryInput, Intent, ThemeChoice};
+use crate::platform::route::UrlWriter;
+use crate::platform::{embed, host, panic_screen, route};
 use crate::state::preferences;
-use crate::strings;
+use crate::{lazy, strings};
 
 /// The URL fragment of the diagram rendering benchmark, and its former name.
 const BENCH_FRAGMENTS: [&str; 2] = ["bench:diagram", "bench:stage"];
@@ -65,13 +67,13 @@ pub(crate) struct AppProps {
 
 /// Loads the chunks for the initial URL and opens its run. Reporting an invalid URL is left to [`App`].
 pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
-    let route = Route::current();
+    let route = route::current();
     if let Route::Run(spec) = &route {
         panic_screen::set_run_spec(spec);
         if BENCH_FRAGMENTS.contains(&spec.as_str()) {
             return None;
         }
-        if let Some(run) = open_initial(embed::expand_lab_id(spec.clone())).await {
+        if let Some(run) = open_initial(expand_lab_id(spec.clone())).await {
             return Some((route, run));
         }
     }
@@ -124,8 +126,8 @@ impl Component for App {
             _listeners: window_listeners(ctx),
         };
         match &ctx.props().initial_run {
-            Some((route, opened)) if Route::current() == *route => app.page = Page::Lab(opened.clone()),
-            _ if Route::current() == Route::Home && lazy::home_renderer().is_some() => {}
+            Some((route, opened)) if route::current() == *route => app.page = Page::Lab(opened.clone()),
+            _ if route::current() == Route::Home && lazy::home_renderer().is_some() => {}
             _ => ctx.link().send_message(Msg::UrlChanged),
         }
         app
@@ -219,7 +221,7 @@ impl App {
     fn navigate(&mut self) {
         self.url_writer.reset();
         self.history = None;
-        match Route::current() {
+        match route::current() {
             Route::Home => {
                 self.open_error = None;
                 self.page = Page::Home;
@@ -227,7 +229,7 @@ impl App {
             }
             Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => self.page = Page::Bench,
             Route::Run(spec) => {
-                if let Some(run) = self.open(embed::expand_lab_id(spec)) {
+                if let Some(run) = self.open(expand_lab_id(spec)) {
                     run.0.restore_branches();
                     self.page = Page::Lab(run);
                 }
@@ -281,11 +283,11 @@ impl App {
     /// Returns the chunk that must be loaded before `msg` can be handled, if any.
     fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
         let spec = match msg {
-            Msg::UrlChanged => match Route::current() {
+            Msg::UrlChanged => match route::current() {
                 Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => {
                     return lazy::bench_renderer().is_none().then_some(Chunk::Bench);
                 }
-                Route::Run(spec) => embed::expand_lab_id(spec),
+                Route::Run(spec) => expand_lab_id(spec),
                 Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
             },
             Msg::Intent(Intent::Open(spec)) => spec.clone(),

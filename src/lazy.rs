@@ -11,6 +11,8 @@ use std::cell::Cell;
 use std::pin::Pin;
 use std::rc::Rc;
 
+use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::worker::handlers;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
 use faultscope_scene::Theme;
@@ -23,8 +25,6 @@ use crate::components::error_card::LoadFailure;
 use crate::components::history_dialog::{HistoryDialog, HistoryProps};
 use crate::pages::home::{Home, HomeProps};
 use crate::platform::route::UrlWriter;
-use crate::state::intent::{Intent, ThemeChoice};
-use crate::worker::handlers;
 
 /// A boxed future that need not be `Send`.
 pub(crate) type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;

@@ -3,7 +3,6 @@
 pub(crate) mod embed;
 pub(crate) mod files;
 pub(crate) mod focus;
-pub(crate) mod history_state;
 pub(crate) mod host;
 pub(crate) mod panic_screen;
 pub(crate) mod route;

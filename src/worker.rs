@@ -4,12 +4,10 @@
 //! The first request spawns the worker through `static/host.js`. In the worker, `static/worker.js` passes
 //! each request to [`faultscope_handle_request`].
 
-pub(crate) mod handlers;
-pub(crate) mod request;
-
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_controller::worker::request::Request;
 use faultscope_core::collections::VecMap;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Function, JSON, Object, Promise, Reflect};
@@ -19,7 +17,6 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Event, MessageEvent, Worker};
 
 use crate::lazy;
-use crate::worker::request::Request;
 
 /// Handles one request. Called by `static/worker.js` in the worker.
 #[wasm_bindgen]

@@ -1,5 +1,6 @@
 //! A lab's direct controls: the buttons, sliders and text fields next to its diagram.
 
+use faultscope_controller::intent::Intent;
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
 use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
@@ -10,7 +11,6 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::panels::PanelProps;
-use crate::state::intent::Intent;
 use crate::strings;
 
 /// Properties of [`DirectControls`].

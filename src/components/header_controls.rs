@@ -1,10 +1,11 @@
 //! Header controls shared by all pages: the home link and the language and theme switches.
 
+use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 
-use crate::components::icons::{Icon, icon, logo};
-use crate::state::intent::{Intent, ThemeChoice};
+use crate::components::icons::{icon, logo};
 use crate::strings;
 
 /// Renders the logo, which links to the home page.

@@ -5,6 +5,9 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use faultscope_controller::intent::{HistoryInput, Intent};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_history::{Checker, DEFAULT_BUDGET, History, ReadError, Reader, Verdict};
 use faultscope_history_view::{Origin, Report, RunHistory, Window, describe_error};
@@ -17,9 +20,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, File, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{HistoryInput, Intent};
-use crate::state::session_handle::SessionHandle;
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The longest time for which one slice of work blocks the page, in milliseconds.
@@ -88,7 +89,7 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
         }
     };
     let title = match &props.input {
-        HistoryInput::File(file) => file.name(),
+        HistoryInput::File(file) => file.0.downcast_ref().map(File::name).unwrap_or_default(),
         HistoryInput::Run(..) => strings::HISTORY_TITLE.get(lang).to_owned(),
     };
     // The browser restores the focus when it closes the dialog, as it does on Escape.
@@ -144,7 +145,11 @@ async fn in_slices<T>(
 
 async fn check(input: HistoryInput, is_cancelled: &Cell<bool>) -> Result<Report, Failure> {
     let (history, origin) = match input {
-        HistoryInput::File(file) => (read_file(&file, is_cancelled).await?, Origin::File),
+        HistoryInput::File(file) => {
+            // This should not fail: the picker and the import pass a `File`.
+            let file: &File = file.0.downcast_ref().ok_or(Failure::Cancelled)?;
+            (read_file(file, is_cancelled).await?, Origin::File)
+        }
         HistoryInput::Run(run, id) => {
             // Neither step should fail: the verdicts pane passes a `SessionHandle` and a property that has a
             // history.

@@ -2,15 +2,14 @@
 
 use std::rc::Rc;
 
-use faultscope_core::NodeId;
+use faultscope_controller::intent::{Intent, Overlay};
+use faultscope_controller::speed::{FASTEST, SLOWEST, factor, format_speed, next_preset};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::session::Breakpoint;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::timeline::Playhead;
-use crate::state::intent::{Intent, Overlay};
-use crate::state::speed::{FASTEST, SLOWEST, factor, format_speed, next_preset};
 use crate::strings;
 
 /// The inputs of the playback controls.
@@ -165,21 +164,6 @@ const STOPS: [(Breakpoint, &str, LocalizedText); 4] = [
     (Breakpoint::Decision, "decision", strings::DECISION_STOP),
     (Breakpoint::Violation, "violation", strings::VIOLATION_STOP),
 ];
-
-/// Returns the localised name of a run-to target.
-pub(crate) fn stop_label(stop: Breakpoint, lang: Lang) -> String {
-    let with_node = |text: LocalizedText, node: NodeId| text.fill(lang, &[("node", &node.to_string())]);
-    match stop {
-        Breakpoint::Message => strings::MESSAGE_STOP.get(lang).to_owned(),
-        Breakpoint::Note => strings::NOTE_STOP.get(lang).to_owned(),
-        Breakpoint::Decision => strings::DECISION_STOP.get(lang).to_owned(),
-        Breakpoint::Violation => strings::VIOLATION_STOP.get(lang).to_owned(),
-        Breakpoint::Rule(_) => strings::RULE_STOP.get(lang).to_owned(),
-        Breakpoint::MessageTo(node) => with_node(strings::MESSAGE_TO_STOP, node),
-        Breakpoint::MessageFrom(node) => with_node(strings::MESSAGE_FROM_STOP, node),
-        Breakpoint::StepAt(node) => with_node(strings::STEP_AT_STOP, node),
-    }
-}
 
 fn stop_button(
     props: &PlaybackControlsProps,

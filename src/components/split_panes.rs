@@ -5,175 +5,19 @@
 
 use std::cell::RefCell;
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::panes::{PANES, Pane, PaneLayout};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, PointerEvent};
 use yew::prelude::*;
 
 use crate::platform::storage;
-use crate::state::intent::Intent;
 use crate::strings;
 
 const STORAGE_KEY: &str = "faultscope.panes";
 /// The distance that one arrow key press moves a splitter.
 const STEP_PX: i32 = 16;
-/// The largest size accepted from storage.
-const MAX_SIZE_PX: i32 = 4_000;
-
-/// A resizable region of the lab page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Pane {
-    /// The lesson column.
-    Lesson,
-    /// The sidebar.
-    Sidebar,
-    /// The playback controls, timeline and space-time diagram.
-    Timeline,
-    /// The replicated log table in the sidebar, sized to its content.
-    LogTable,
-    Inspector,
-    Verdicts,
-    Rules,
-    Statistics,
-    /// The event log, which fills the rest of the sidebar.
-    EventLog,
-}
-
-const ALL: [Pane; 9] = [
-    Pane::Lesson,
-    Pane::Sidebar,
-    Pane::Timeline,
-    Pane::LogTable,
-    Pane::Inspector,
-    Pane::Verdicts,
-    Pane::Rules,
-    Pane::Statistics,
-    Pane::EventLog,
-];
-
-impl Pane {
-    /// Returns the pane's CSS class.
-    const fn class(self) -> &'static str {
-        match self {
-            Self::Lesson => "lesson-pane",
-            Self::Sidebar => "sidebar",
-            Self::Timeline => "time-pane",
-            Self::LogTable => "log-table",
-            Self::Inspector => "inspector",
-            Self::Verdicts => "verdicts",
-            Self::Rules => "rules",
-            Self::Statistics => "statistics",
-            Self::EventLog => "events",
-        }
-    }
-
-    /// Returns the pane's name in a stored layout.
-    const fn storage_name(self) -> &'static str {
-        match self {
-            Self::Lesson => "story",
-            Self::Sidebar => "side",
-            Self::Timeline => "time",
-            Self::LogTable => "logs",
-            Self::Inspector => "ins",
-            Self::Verdicts => "vers",
-            Self::Rules => "rulebook",
-            Self::Statistics => "costs",
-            Self::EventLog => "events",
-        }
-    }
-
-    const fn splitter_label(self) -> LocalizedText {
-        match self {
-            Self::Lesson => strings::LESSON_WIDTH,
-            Self::Sidebar => strings::SIDE_WIDTH,
-            Self::Timeline => strings::TIME_HEIGHT,
-            Self::LogTable => strings::LOGS_HEIGHT,
-            Self::Inspector => strings::INSPECTOR_HEIGHT,
-            Self::Verdicts => strings::VERDICTS_HEIGHT,
-            Self::Rules => strings::RULES_HEIGHT,
-            Self::Statistics => strings::STATISTICS_HEIGHT,
-            Self::EventLog => strings::LOG_HEIGHT,
-        }
-    }
-
-    const fn is_width(self) -> bool {
-        matches!(self, Self::Lesson | Self::Sidebar)
-    }
-
-    /// Returns whether the pane grows as its splitter moves right or down.
-    const fn grows_forward(self) -> bool {
-        !matches!(self, Self::Sidebar | Self::Timeline)
-    }
-
-    /// Returns the minimum and maximum size on a screen of the given size, in pixels.
-    fn bounds(self, width: i32, height: i32) -> (i32, i32) {
-        let (min, max) = match self {
-            Self::Lesson => (200, width * 2 / 5),
-            Self::Sidebar => (240, width / 2),
-            Self::Timeline => (140, height * 2 / 3),
-            _ => (72, height - 160),
-        };
-        (min, max.max(min))
-    }
-
-    fn element(self) -> Option<HtmlElement> {
-        let document = web_sys::window()?.document()?;
-        document.query_selector(&format!(".layout .{}", self.class())).ok()??.dyn_into().ok()
-    }
-
-    fn splitter(self) -> Option<Element> {
-        let document = web_sys::window()?.document()?;
-        document.query_selector(&format!(".splitter[data-pane={}]", self.class())).ok()?
-    }
-
-    fn size_px(self) -> Option<i32> {
-        let element = self.element()?;
-        Some(if self.is_width() { element.offset_width() } else { element.offset_height() })
-    }
-}
-
-/// The user's pane sizes and collapsed panes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct PaneLayout {
-    sizes_px: Vec<(Pane, i32)>,
-    collapsed: Vec<Pane>,
-}
-
-impl Default for PaneLayout {
-    /// Collapses the panes that a beginner does not need.
-    fn default() -> Self {
-        Self { sizes_px: Vec::new(), collapsed: vec![Pane::Rules, Pane::Statistics] }
-    }
-}
-
-impl PaneLayout {
-    /// Parses a stored layout, ignoring invalid entries.
-    fn parse(text: &str) -> Self {
-        let mut layout = Self { collapsed: Vec::new(), ..Self::default() };
-        for entry in text.split_ascii_whitespace() {
-            let (name, size) = entry.split_once('=').unwrap_or((entry, ""));
-            let Some(&pane) = ALL.iter().find(|pane| pane.storage_name() == name) else { continue };
-            match size.parse() {
-                Ok(size_px) if (1..=MAX_SIZE_PX).contains(&size_px) => layout.set_size(pane, Some(size_px)),
-                Err(_) if size.is_empty() && !layout.collapsed.contains(&pane) => layout.collapsed.push(pane),
-                _ => {}
-            }
-        }
-        layout
-    }
-
-    /// Serialises the layout, as in `side=400 ins=260 rulebook`. A bare name means collapsed.
-    fn serialize(&self) -> String {
-        let sizes = self.sizes_px.iter().map(|(pane, size_px)| format!("{}={size_px}", pane.storage_name()));
-        let collapsed = self.collapsed.iter().map(|pane| pane.storage_name().to_owned());
-        sizes.chain(collapsed).collect::<Vec<_>>().join(" ")
-    }
-
-    fn set_size(&mut self, pane: Pane, size_px: Option<i32>) {
-        self.sizes_px.retain(|(other, _)| *other != pane);
-        self.sizes_px.extend(size_px.map(|size_px| (pane, size_px)));
-    }
-}
 
 /// A splitter drag in progress.
 #[derive(Clone, Copy)]
@@ -232,7 +76,7 @@ pub(crate) fn splitter(pane: Pane, lang: Lang) -> Html {
     let orientation = if pane.is_width() { "vertical" } else { "horizontal" };
     html! {
         <div class={classes!("splitter", orientation)} data-pane={pane.class()} role="separator" tabindex="0" aria-orientation={orientation}
-            aria-label={pane.splitter_label().get(lang)} title={strings::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
+            aria-label={splitter_label(pane).get(lang)} title={strings::SPLIT_HELP.get(lang)} aria-valuemin="0" aria-valuemax="100"
             aria-valuenow="50" onfocus={Callback::from(|_: FocusEvent| update_aria())}
             onpointerdown={Callback::from(move |event: PointerEvent| on_drag_start(pane, &event))}
             onpointermove={Callback::from(move |event: PointerEvent| on_drag(pane, &event))}
@@ -248,7 +92,7 @@ fn pointer_position(pane: Pane, event: &PointerEvent) -> i32 {
 }
 
 fn on_drag_start(pane: Pane, event: &PointerEvent) {
-    let (Some(splitter), Some(size_px)) = (pane.splitter(), pane.size_px()) else { return };
+    let (Some(splitter), Some(size_px)) = (splitter_of(pane), measure_px(pane)) else { return };
     // Capturing fails only if the pointer is already gone.
     let _ = splitter.set_pointer_capture(event.pointer_id());
     DRAG.set(Some(SplitterDrag { pane, start_px: pointer_position(pane, event), size_px }));
@@ -271,7 +115,7 @@ fn on_key(pane: Pane, event: &KeyboardEvent) {
     if event.ctrl_key() || event.alt_key() || event.meta_key() {
         return;
     }
-    let (Some(size_px), (width, height)) = (pane.size_px(), screen_px()) else { return };
+    let (Some(size_px), (width, height)) = (measure_px(pane), screen_px()) else { return };
     let (min, max) = pane.bounds(width, height);
     let forward = if pane.grows_forward() { STEP_PX } else { -STEP_PX };
     match (event.key().as_str(), pane.is_width()) {
@@ -333,8 +177,8 @@ pub(crate) fn apply_stored_sizes() {
 /// Updates the current, minimum and maximum ARIA values of every splitter.
 pub(crate) fn update_aria() {
     let (width, height) = screen_px();
-    for pane in ALL {
-        let (Some(splitter), Some(size_px)) = (pane.splitter(), pane.size_px()) else { continue };
+    for pane in PANES {
+        let (Some(splitter), Some(size_px)) = (splitter_of(pane), measure_px(pane)) else { continue };
         let (min, max) = pane.bounds(width, height);
         let attributes = [
             ("aria-valuemin", min.min(size_px)),
@@ -349,31 +193,31 @@ pub(crate) fn update_aria() {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn measure_px(pane: Pane) -> Option<i32> {
+    let element = element_of(pane)?;
+    Some(if pane.is_width() { element.offset_width() } else { element.offset_height() })
+}
 
-    #[test]
-    fn layout_round_trips() {
-        let layout = PaneLayout {
-            sizes_px: vec![(Pane::Sidebar, 400), (Pane::Inspector, 260)],
-            collapsed: vec![Pane::Rules, Pane::EventLog],
-        };
-        assert_eq!(layout.serialize(), "side=400 ins=260 rulebook events");
-        assert_eq!(PaneLayout::parse(&layout.serialize()), layout);
-        assert_eq!(PaneLayout::parse(&PaneLayout::default().serialize()), PaneLayout::default());
-    }
+fn element_of(pane: Pane) -> Option<HtmlElement> {
+    let document = web_sys::window()?.document()?;
+    document.query_selector(&format!(".layout .{}", pane.class())).ok()??.dyn_into().ok()
+}
 
-    #[test]
-    fn parse_ignores_invalid_entries() {
-        let empty = PaneLayout { sizes_px: Vec::new(), collapsed: Vec::new() };
-        for text in ["", "lanes=4", "side=", "side=-4", "side=99999", "side=4px", "<script>", "=4"] {
-            let mut expected = empty.clone();
-            if text == "side=" {
-                expected.collapsed.push(Pane::Sidebar);
-            }
-            assert_eq!(PaneLayout::parse(text), expected, "{text}");
-        }
-        assert_eq!(PaneLayout::parse("side=300 side=320").sizes_px, [(Pane::Sidebar, 320)]);
+fn splitter_of(pane: Pane) -> Option<Element> {
+    let document = web_sys::window()?.document()?;
+    document.query_selector(&format!(".splitter[data-pane={}]", pane.class())).ok()?
+}
+
+const fn splitter_label(pane: Pane) -> LocalizedText {
+    match pane {
+        Pane::Lesson => strings::LESSON_WIDTH,
+        Pane::Sidebar => strings::SIDE_WIDTH,
+        Pane::Timeline => strings::TIME_HEIGHT,
+        Pane::LogTable => strings::LOGS_HEIGHT,
+        Pane::Inspector => strings::INSPECTOR_HEIGHT,
+        Pane::Verdicts => strings::VERDICTS_HEIGHT,
+        Pane::Rules => strings::RULES_HEIGHT,
+        Pane::Statistics => strings::STATISTICS_HEIGHT,
+        Pane::EventLog => strings::LOG_HEIGHT,
     }
 }

@@ -1,18 +1,19 @@
 //! The lab page's header: the lab's title, the variant picker and page-wide controls.
 
+use faultscope_controller::intent::{Intent, Overlay, ThemeChoice};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Lab, Variant};
 use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::components::panels::Menu;
 use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
 use crate::components::view_switch::view_switch;
-use crate::state::intent::{Intent, Overlay, ThemeChoice};
-use crate::state::session_handle::SessionHandle;
-use crate::state::view_mode::ViewMode;
 use crate::strings;
 
 /// The inputs of [`top_bar`].

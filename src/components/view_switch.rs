@@ -1,10 +1,10 @@
 //! Controls that switch between the lab page's views.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use yew::prelude::*;
 
-use crate::state::intent::Intent;
-use crate::state::view_mode::ViewMode;
 use crate::strings;
 
 const VIEWS: [(ViewMode, &str, LocalizedText); 3] = [

@@ -2,24 +2,29 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::url::HistoryEntry;
+use faultscope_controller::view::import::{is_history, validate_spec};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson, link};
 use faultscope_labs::catalogue;
+use faultscope_sim::MAX_SPEC_BYTES;
 use gloo::timers::future::TimeoutFuture;
+use js_sys::Uint8Array;
+use wasm_bindgen_futures::JsFuture;
 use yew::prelude::*;
 
-use crate::components::error_card::{InvalidRun, invalid_run_card};
+use crate::components::error_card::{InvalidRun, LoadFailure, invalid_run_card};
 use crate::lazy::{
     ImportFailure, ImportSource, LoadedRun, LocalBoxFuture, PageContext, RunError, RunLoader, SharedRun,
     SharedRunError,
 };
 use crate::pages::lab::LabPage;
+use crate::platform::route;
 use crate::platform::route::UrlWriter;
-use crate::platform::{files, route};
-use crate::state::intent::Intent;
-use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
 /// The size of the first batch of steps when opening the initial run. Each later batch doubles.
@@ -72,16 +77,16 @@ impl RunLoader for Loader {
     }
 
     fn read(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, SharedRunError>> {
-        Box::pin(async move { files::read(source).await.map_err(import_error) })
+        Box::pin(async move { read(source).await.map_err(import_error) })
     }
 
     fn read_and_validate(&self, source: ImportSource) -> LocalBoxFuture<Result<Intent, ImportFailure>> {
-        Box::pin(files::read_and_validate(source))
+        Box::pin(read_and_validate(source))
     }
 }
 
 /// Wraps an import error that has no source text to display.
-pub(crate) fn import_error(error: ImportError) -> SharedRunError {
+fn import_error(error: ImportError) -> SharedRunError {
     Rc::new(InvalidRun { text: String::new(), error })
 }
 
@@ -127,10 +132,48 @@ impl LoadedRun for SessionHandle {
     }
 
     fn push_history(&self) {
-        route::push(&self.read());
+        route::push(&HistoryEntry::new(&self.read()));
     }
 
     fn flush_url(&self, url_writer: &UrlWriter) {
-        url_writer.flush(&self.read());
+        url_writer.flush(&HistoryEntry::new(&self.read()));
     }
+}
+
+/// Returns the intent that opens the run or history in a file or pasted text. A lesson file becomes a link that
+/// carries it.
+///
+/// # Errors
+/// Returns an [`ImportError`] if the input contains none of these.
+async fn read(source: ImportSource) -> Result<Intent, ImportError> {
+    let file = match source {
+        ImportSource::Text(text) => return import::spec_from_text(&text).map(Intent::Open),
+        ImportSource::File(file) => file,
+    };
+    let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
+    let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
+    let bytes = Uint8Array::new(&buffer).to_vec();
+    let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));
+    if lesson.is_none() && is_history(&file.name(), &bytes) {
+        return Ok(Intent::History(Some(HistoryInput::File(ErasedValue(Rc::new(file))))));
+    }
+    import::check_size(file.size() as u64)?;
+    lesson.map_or_else(|| import::spec_from_bytes(&bytes), import::link_for_lesson).map(Intent::Open)
+}
+
+/// Reads the input like [`read`]. For a run, also loads its lab and checks that it opens.
+///
+/// # Errors
+/// Returns [`ImportFailure`] if any of these steps fails.
+pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, ImportFailure> {
+    let text = match read(source).await.map_err(import_failure)? {
+        Intent::Open(text) => text,
+        intent => return Ok(intent),
+    };
+    catalogue::load_lab_for(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
+    validate_spec(text).map(Intent::Open).map_err(import_failure)
+}
+
+fn import_failure(error: ImportError) -> ImportFailure {
+    ImportFailure::Invalid(import_error(error))
 }

@@ -8,21 +8,25 @@ mod preview;
 mod search;
 
 use cards::lab_cells;
+use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::site_content::lab_summary;
+use faultscope_controller::view::home::search::{SearchResults, card_index};
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LAB_SUMMARIES;
 use featured::featured_runs;
 use open_run::OpenRun;
-use search::{SearchResults, card_index, destination, fetch_index};
+use search::{destination, fetch_index};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::history_picker::history_picker;
-use crate::components::icons::{Icon, icon};
-use crate::components::lab_link::Destination;
-use crate::site_content::{has_static_pages, lab_summary};
-use crate::state::intent::{Intent, ThemeChoice};
+use crate::components::icons::icon;
+use crate::components::lab_link;
+use crate::site_content::has_static_pages;
 use crate::strings;
 
 /// Properties of [`Home`].
@@ -81,7 +85,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
         // While an input method is composing, Enter only confirms the text.
         let is_submitted = event.key() == "Enter" && !event.is_composing();
         if let Some((lab, destination)) = best_match.clone().filter(|_| is_submitted) {
-            destination.open(lab);
+            lab_link::open(destination, lab);
         }
     });
     let set_query = query.setter();
@@ -111,7 +115,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         aria-label={strings::FIND.get(lang)} placeholder={strings::FIND.get(lang)} />
                     <span class="search-count" role="status">{ count }</span>
                 </search>
-                { results.view(lang) }
+                { search::view(&results, lang) }
                 if results.labs.is_empty() && results.lessons.is_empty() {
                     <div class="none">
                         <p>{ strings::FOUND_NONE.fill(lang, &[("text", query.trim())]) }</p>

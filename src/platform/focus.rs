@@ -52,11 +52,3 @@ pub(crate) fn scroll_into_view(container: &Element, selector: &str) {
         element.scroll_into_view_with_scroll_into_view_options(&options);
     }
 }
-
-/// Clicks the first element that matches `selector`. Returns whether there was one.
-pub(crate) fn click(selector: &str) -> bool {
-    let document = web_sys::window().and_then(|window| window.document());
-    let found = document.and_then(|document| document.query_selector(selector).ok().flatten());
-    let button = found.and_then(|found| found.dyn_into::<HtmlElement>().ok());
-    button.as_ref().map(HtmlElement::click).is_some()
-}

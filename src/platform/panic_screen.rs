@@ -6,6 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
 
+use faultscope_controller::view::panic_report::relative_path;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::*;
@@ -60,12 +61,6 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
     }
 }
 
-/// Strips the build machine's directories from a source path.
-fn relative_path(path: &str) -> &str {
-    let from = path.rfind("crates/").or_else(|| path.rfind("src/")).unwrap_or(0);
-    path.get(from..).unwrap_or(path)
-}
-
 fn show(document: &Document, description: &str) -> Result<(), JsValue> {
     let Some(body) = document.body() else { return Ok(()) };
     // Replace the body so that its listeners cannot re-enter the panicked program.
@@ -110,17 +105,4 @@ fn append_element(document: &Document, parent: &Element, name: &str, text: &str)
     }
     parent.append_child(&element)?;
     Ok(element)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn panic_location_omits_build_directory() {
-        assert_eq!(relative_path("/elsewhere/faultscope/crates/sim/src/run.rs"), "crates/sim/src/run.rs");
-        assert_eq!(relative_path("/somewhere/faultscope/src/app.rs"), "src/app.rs");
-        assert_eq!(relative_path("src/app.rs"), "src/app.rs");
-        assert_eq!(relative_path("app.rs"), "app.rs");
-    }
 }

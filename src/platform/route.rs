@@ -5,54 +5,18 @@
 
 use std::cell::{Cell, RefCell};
 
-use faultscope_framework::run::import::percent_decode;
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::url;
+use faultscope_controller::url::{HistoryEntry, Route, fragment};
 use faultscope_framework::run::session::Session;
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsValue;
 use web_sys::History;
 
-use crate::platform::{history_state, host};
-use crate::state::session_handle::SessionHandle;
+use crate::platform::host;
 
 /// The quiet period before the URL is updated.
 const DEBOUNCE_MS: u32 = 400;
-
-/// The page that a URL refers to.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Route {
-    /// The home page.
-    Home,
-    /// A run, given by an unvalidated spec.
-    Run(String),
-}
-
-impl Route {
-    /// Parses a fragment, with or without its `#`.
-    pub(crate) fn from_fragment(fragment: &str) -> Self {
-        let spec = percent_decode(fragment.strip_prefix('#').unwrap_or(fragment));
-        if spec.trim().is_empty() { Self::Home } else { Self::Run(spec) }
-    }
-
-    /// Returns the route of the current URL.
-    pub(crate) fn current() -> Self {
-        let hash = web_sys::window().and_then(|window| window.location().hash().ok());
-        Self::from_fragment(&hash.unwrap_or_default())
-    }
-}
-
-/// Percent-encodes a run spec as a fragment, including the `#`.
-pub(crate) fn fragment(spec: &str) -> String {
-    let mut out = String::with_capacity(spec.len() + 1);
-    out.push('#');
-    for byte in spec.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-._~!$&'()*+,;=:@/?".contains(&byte) {
-            out.push(byte as char);
-        } else {
-            out.push_str(&format!("%{byte:02X}"));
-        }
-    }
-    out
-}
 
 /// Navigates to a run, as following a link to it does.
 pub(crate) fn navigate(spec: &str) {
@@ -74,32 +38,28 @@ pub(crate) fn base_url() -> String {
 
 /// Pushes a history entry for a run. An embedded page replaces the current entry instead, since it shares the
 /// host's history.
-pub(crate) fn push(session: &Session) {
+pub(crate) fn push(entry: &HistoryEntry) {
     if host::is_embedded() {
-        return replace(session);
+        return replace(entry);
     }
-    write_history(session, |history, state, url| history.push_state_with_url(state, "", Some(url)));
+    write_history(entry, |history, state, url| history.push_state_with_url(state, "", Some(url)));
 }
 
 /// Replaces the current history entry with a run.
-fn replace(session: &Session) {
-    write_history(session, |history, state, url| history.replace_state_with_url(state, "", Some(url)));
+fn replace(entry: &HistoryEntry) {
+    write_history(entry, |history, state, url| history.replace_state_with_url(state, "", Some(url)));
 }
 
 /// Restores the branches stored in the current history entry.
 pub(crate) fn restore_branches(session: &mut Session) {
     let history = web_sys::window().and_then(|window| window.history().ok());
     let state = history.and_then(|history| history.state().ok()?.as_string());
-    history_state::restore_branches(session, &state.unwrap_or_default());
+    url::restore_branches(session, &state.unwrap_or_default());
 }
 
-fn write_history(session: &Session, update: impl FnOnce(&History, &JsValue, &str) -> Result<(), JsValue>) {
+fn write_history(entry: &HistoryEntry, update: impl FnOnce(&History, &JsValue, &str) -> Result<(), JsValue>) {
     let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
-    if let Err(error) = update(
-        &history,
-        &history_state::serialize_branches(session).into(),
-        &fragment(&session.displayed_link()),
-    ) {
+    if let Err(error) = update(&history, &entry.branches.as_str().into(), &entry.fragment) {
         // A sandboxed frame cannot write history. The run continues, and the share sheet still shows its
         // spec.
         web_sys::console::debug_2(&"failed to update the URL:".into(), &error);
@@ -127,20 +87,20 @@ impl UrlWriter {
         if self.is_suspended.get() {
             return;
         }
-        let route = Route::current();
+        let route = current();
         let write = move || {
             // Do not overwrite a navigation whose `hashchange` event is still pending.
-            if Route::current() == route {
-                replace(&run.read());
+            if current() == route {
+                replace(&HistoryEntry::new(&run.read()));
             }
         };
         *self.pending.borrow_mut() = Some(Timeout::new(DEBOUNCE_MS, write));
     }
 
     /// Updates the URL immediately, before navigating away.
-    pub(crate) fn flush(&self, run: &Session) {
+    pub(crate) fn flush(&self, entry: &HistoryEntry) {
         self.reset();
-        replace(run);
+        replace(entry);
     }
 
     /// Cancels any pending update and ends a suspension.
@@ -156,36 +116,8 @@ impl UrlWriter {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn run(spec: &str) -> Route {
-        Route::Run(spec.to_owned())
-    }
-
-    #[test]
-    fn empty_fragment_routes_home() {
-        for empty in ["", "#", "#%20", "# "] {
-            assert_eq!(Route::from_fragment(empty), Route::Home, "{empty:?}");
-        }
-    }
-
-    #[test]
-    fn run_spec_round_trips_through_fragment() {
-        for spec in ["a:b;r1;s42;x=5;@153200+1crash.n2", "任期 1%", "a b\"<>`\u{0}", "%41", "100%"] {
-            assert_eq!(Route::from_fragment(&fragment(spec)), run(spec), "{spec:?}");
-        }
-        assert_eq!(fragment("a:b;r1;@1+2cut.n1,n2"), "#a:b;r1;@1+2cut.n1,n2");
-    }
-
-    #[test]
-    fn malformed_escapes_are_tolerated() {
-        assert_eq!(Route::from_fragment("#%"), run("%"));
-        assert_eq!(Route::from_fragment("#a%4"), run("a%4"));
-        assert_eq!(Route::from_fragment("#a%zz%41"), run("a%zzA"));
-        assert_eq!(Route::from_fragment("#%FF"), run("\u{fffd}"));
-        assert_eq!(Route::from_fragment("#%é%41"), run("%éA"));
-        assert_eq!(Route::from_fragment("#%+1"), run("%+1"));
-    }
+/// Returns the route of the current URL.
+pub(crate) fn current() -> Route {
+    let hash = web_sys::window().and_then(|window| window.location().hash().ok());
+    Route::from_fragment(&hash.unwrap_or_default())
 }

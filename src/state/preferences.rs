@@ -2,12 +2,13 @@
 
 use std::cell::RefCell;
 
+use faultscope_controller::intent::ThemeChoice;
+use faultscope_controller::view::theme::{parse_theme, theme_name};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_scene::Theme;
 use web_sys::{Document, MediaQueryList, Storage};
 
 use crate::platform::host;
-use crate::state::intent::ThemeChoice;
 
 // `static/pre-paint.js` reads these keys too.
 const LANG_KEY: &str = "faultscope.language";
@@ -35,22 +36,6 @@ pub(crate) fn theme() -> ThemeChoice {
 fn root_attribute(attribute: &str) -> String {
     let root = web_sys::window().and_then(|window| window.document()?.document_element());
     root.and_then(|root| root.get_attribute(attribute)).unwrap_or_default()
-}
-
-fn parse_theme(name: &str) -> ThemeChoice {
-    match name {
-        "light" => ThemeChoice::Light,
-        "dark" => ThemeChoice::Dark,
-        _ => ThemeChoice::System,
-    }
-}
-
-fn theme_name(theme: ThemeChoice) -> &'static str {
-    match theme {
-        ThemeChoice::System => "system",
-        ThemeChoice::Light => "light",
-        ThemeChoice::Dark => "dark",
-    }
 }
 
 /// Persists the language, if storage is available.
@@ -151,17 +136,4 @@ fn save(key: &str, value: &str) {
     }
     // If storage is unavailable or full, the choice still lasts for this visit.
     let _ = storage().map(|storage| storage.set_item(key, value));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn theme_names_round_trip() {
-        for theme in [ThemeChoice::System, ThemeChoice::Light, ThemeChoice::Dark] {
-            assert_eq!(parse_theme(theme_name(theme)), theme);
-        }
-        assert_eq!(parse_theme("<script>"), ThemeChoice::System);
-    }
 }

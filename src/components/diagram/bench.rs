@@ -4,6 +4,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::Selection;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
@@ -18,8 +20,6 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{DiagramCanvas, PaintOptions};
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::Selection;
 
 /// The virtual time per frame: about a twentieth of real time.
 const FRAME_US: u64 = 800;

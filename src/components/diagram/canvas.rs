@@ -3,26 +3,26 @@
 
 use std::cell::{Cell, RefCell};
 
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::view::diagram::geometry::{
+    center_of, draw_partition_line, node_centers, owning_subject, with_drag,
+};
+use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::{Frame, render_into};
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{
-    ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, SvgOptions, TextStyle, Theme, svg,
-};
+use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, Theme, svg};
 use faultscope_sim::NodePosition;
 use serde_json::json;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::NodeRef;
 
-use super::gesture::{Gesture, GestureEvent};
 use super::painter::Painter;
 use super::popover::Popover;
-use crate::state::actions;
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::{Selection, Tool};
 
 /// The hit radius for touch, which gives a 44 px target.
 const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
@@ -310,142 +310,5 @@ impl DiagramCanvas {
         let scene = self.scene.borrow();
         let options = SvgOptions { language: self.lang.get().code(), ..SvgOptions::default() };
         scene.as_ref().map(|scene| svg(scene, self.theme.get(), &options)).unwrap_or_default()
-    }
-}
-
-/// Returns the custom node positions, with the drag in progress applied last.
-pub(crate) fn with_drag(stored: &[NodePosition], drag: Option<NodePosition>) -> Vec<NodePosition> {
-    let others =
-        stored.iter().copied().filter(|(node, ..)| drag.is_none_or(|(dragged, ..)| dragged != *node));
-    others.chain(drag).collect()
-}
-
-/// Maps a part of a node to the node itself.
-fn owning_subject(subject: HitTarget) -> HitTarget {
-    match subject {
-        HitTarget::Part { node, .. } => HitTarget::Node(node),
-        other => other,
-    }
-}
-
-/// Returns the selection for a subject, or `None` if it is not selectable.
-pub(crate) fn selection_of(subject: HitTarget) -> Option<Selection> {
-    match owning_subject(subject) {
-        HitTarget::Node(code) => NodeId::from_code(code).map(Selection::Node),
-        HitTarget::Message(number) => Some(Selection::Message(number)),
-        _ => None,
-    }
-}
-
-fn node_centers(scene: &Scene) -> Vec<(NodeId, Point)> {
-    let mut positions: Vec<(NodeId, Point)> = Vec::new();
-    for mark in scene.layer(Layer::Nodes) {
-        if let HitTarget::Node(code) = mark.hit_target
-            && let Some(node) = NodeId::from_code(code)
-            && positions.iter().all(|(other, _)| *other != node)
-        {
-            positions.push((node, mark.bounds().center()));
-        }
-    }
-    positions
-}
-
-/// Returns the centre of a node or message.
-pub(super) fn center_of(scene: &Scene, subject: HitTarget) -> Option<Point> {
-    scene.body_of(subject).map(Rect::center)
-}
-
-/// Draws the partition line being dragged, labelled with the nodes that it would isolate.
-fn draw_partition_line(scene: &mut Scene, from: Point, to: Point, nodes: &[(NodeId, Point)]) {
-    let style = Style::stroke(ColorToken::Danger, 2.0).dashed(8.0, 6.0);
-    let bar = from.direction(to).perpendicular() * 6.0;
-    let cut_off = match actions::partition_along(from, to, nodes) {
-        Some(faultscope_sim::Action::Partition { from, .. }) => {
-            from.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
-        }
-        _ => String::new(),
-    };
-    let mut pen = scene.pen(Layer::Selection, HitTarget::None);
-    pen.line(from, to, style);
-    for end in [from, to] {
-        pen.line(end + bar, end - bar, Style::stroke(ColorToken::Danger, 2.0));
-    }
-    if !cut_off.is_empty() {
-        let at = Point::new(to.x, to.y - 24.0);
-        let text_style = TextStyle::sans(12.0).bold().middle();
-        pen.text(
-            at,
-            format!("✂ {cut_off}"),
-            text_style,
-            Style::fill(ColorToken::Danger).with_halo(ColorToken::Sheet),
-        );
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use faultscope_scene::Shape;
-
-    use super::*;
-
-    fn scene() -> Scene {
-        let mut scene = Scene::new(200.0, 100.0, "two nodes");
-        for (node, x) in [(NodeId::server(1), 40.0), (NodeId::client(1), 160.0)] {
-            let style = Style::fill(ColorToken::Epoch(1));
-            let subject = HitTarget::Node(node.code());
-            scene.pen(Layer::Nodes, subject).circle(Point::new(x, 50.0), 30.0, style).circle(
-                Point::new(x + 20.0, 30.0),
-                12.0,
-                style,
-            );
-        }
-        scene.pen(Layer::Messages, HitTarget::Message(7)).dot(Point::new(100.0, 50.0), 6, false);
-        scene
-    }
-
-    #[test]
-    fn node_center_is_its_first_circle() {
-        let expected =
-            vec![(NodeId::server(1), Point::new(40.0, 50.0)), (NodeId::client(1), Point::new(160.0, 50.0))];
-        assert_eq!(node_centers(&scene()), expected);
-    }
-
-    #[test]
-    fn drag_overrides_stored_position() {
-        let (one, other) = ((NodeId::server(1), 100, 200), (NodeId::server(2), 300, 400));
-        assert_eq!(with_drag(&[one, other], None), [one, other]);
-        let moved = (NodeId::server(1), 500, 600);
-        assert_eq!(with_drag(&[one, other], Some(moved)), [other, moved]);
-    }
-
-    #[test]
-    fn finds_center_by_subject() {
-        let scene = scene();
-        assert_eq!(center_of(&scene, HitTarget::Message(7)), Some(Point::new(100.0, 50.0)));
-        assert_eq!(center_of(&scene, HitTarget::Node(1)), Some(Point::new(40.0, 50.0)));
-        assert_eq!(center_of(&scene, HitTarget::Message(8)), None);
-        assert_eq!(center_of(&scene, HitTarget::Link(1, 2)), None);
-    }
-
-    #[test]
-    fn node_parts_select_their_node() {
-        let node = NodeId::client(2);
-        let part = HitTarget::Part { node: node.code(), part: 4 };
-        assert_eq!(selection_of(part), Some(Selection::Node(node)));
-        assert_eq!(selection_of(HitTarget::Message(3)), Some(Selection::Message(3)));
-        for subject in [HitTarget::None, HitTarget::Link(1, 2), HitTarget::Partition(1), HitTarget::Node(0)] {
-            assert_eq!(selection_of(subject), None);
-        }
-    }
-
-    #[test]
-    fn partition_line_lists_isolated_nodes() {
-        let mut scene = scene();
-        let positions = node_centers(&scene);
-        draw_partition_line(&mut scene, Point::new(100.0, 0.0), Point::new(100.0, 99.0), &positions);
-        let has_label = scene.layer(Layer::Selection).iter().any(
-            |mark| matches!(&mark.shape, Shape::Text(text) if text.content == "✂ n1" || text.content == "✂ c1"),
-        );
-        assert!(has_label);
     }
 }

@@ -1,6 +1,7 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node and in-flight
 //! message.
 
+use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
@@ -10,7 +11,6 @@ use faultscope_sim::{InFlightMessage, Node};
 use yew::prelude::*;
 
 use crate::components::panels::PanelProps;
-use crate::state::intent::{Intent, Overlay, Selection};
 use crate::strings;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard

@@ -5,7 +5,6 @@
 
 pub(crate) mod bench;
 pub(crate) mod canvas;
-mod gesture;
 pub(crate) mod list;
 mod painter;
 mod pointer;
@@ -13,7 +12,6 @@ mod popover;
 pub(crate) mod test_api;
 
 pub(crate) use canvas::{DiagramCanvas, PaintOptions};
-pub(crate) use gesture::GestureEvent;
 pub(crate) use list::accessible_list;
 pub(crate) use painter::Painter;
 pub(crate) use pointer::{PointerListeners, listen};

@@ -4,14 +4,15 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::view::diagram::geometry::selection_of;
+use faultscope_controller::view::diagram::gesture::GestureEvent;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, MouseEvent, PointerEvent, TouchEvent};
 use yew::Callback;
 
-use super::canvas::{DiagramCanvas, selection_of};
-use super::gesture::GestureEvent;
-use crate::state::intent::{Selection, Tool};
+use super::canvas::DiagramCanvas;
 
 /// The canvas's event listeners, which are removed on drop.
 pub(crate) struct PointerListeners {

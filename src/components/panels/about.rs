@@ -1,5 +1,7 @@
 //! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
 
+use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::url;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText, fault_kind_label};
@@ -10,8 +12,6 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::command::Commands;
 use super::variants::correctness_icon;
-use crate::platform::route;
-use crate::state::intent::{Intent, LessonIntent, Overlay};
 use crate::strings;
 
 /// Properties of [`About`].
@@ -131,7 +131,7 @@ fn products(lab: &'static Lab, panel: &PanelProps) -> Html {
             return html! {};
         }
         let run =
-            |product: &ProductPreset| html! { <a href={route::fragment(product.run)}>{ product.name }</a> };
+            |product: &ProductPreset| html! { <a href={url::fragment(product.run)}>{ product.name }</a> };
         html! { <li>{ for measured.into_iter().map(run) }<button type="button" onclick={open_evidence(lab, id, panel)}>{ strings::MEASURED_IN.fill(lang, &[("experiment", title.get(lang))]) }</button></li> }
     };
     html! {

@@ -1,6 +1,8 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
@@ -9,8 +11,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::PanelProps;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::Intent;
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The maximum number of actions listed around the cursor.

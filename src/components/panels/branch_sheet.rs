@@ -1,5 +1,8 @@
 //! The sheet for switching, renaming, deleting, linking and comparing branches.
 
+use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::url;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::link;
@@ -10,9 +13,7 @@ use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::components::icons::{Icon, icon};
-use crate::platform::route;
-use crate::state::intent::{BranchIntent, Intent};
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The list of the run's branches.
@@ -49,7 +50,7 @@ fn branch_row(
         Callback::from(move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))))
     };
     let url =
-        session.branch_spec(id).map(|text| route::fragment(&link::encode_link(&text))).unwrap_or_default();
+        session.branch_spec(id).map(|text| url::fragment(&link::encode_link(&text))).unwrap_or_default();
     let range_label =
         if branch.parent.is_none() { strings::BRANCH_LENGTH } else { strings::BRANCH_FORK_POINT };
     let range_label = range_label.fill(

@@ -3,6 +3,10 @@
 mod bug_search;
 mod draft;
 
+use self::bug_search::BugSearch;
+use self::draft::Draft;
+use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText, describe_action};
@@ -15,11 +19,8 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
 
-use self::bug_search::BugSearch;
-use self::draft::Draft;
 use super::PanelProps;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{Intent, LessonIntent};
+use crate::components::icons::icon;
 use crate::{strings, worker};
 
 #[wasm_bindgen]

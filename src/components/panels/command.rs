@@ -1,5 +1,8 @@
 //! Forms for sending commands to nodes, generated from the variant's command schemas.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::command::resolve_recipient;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
@@ -9,8 +12,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::PanelProps;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{Intent, Selection};
+use crate::components::icons::icon;
 use crate::strings;
 
 /// Properties of [`CommandForm`].
@@ -140,22 +142,6 @@ fn next_server(session: &Session) -> Option<NodeId> {
     let world = session.world();
     let next = world.servers().len() + 1;
     (next <= world.config().max_servers).then(|| u16::try_from(next).ok().map(NodeId::server)).flatten()
-}
-
-/// Returns the recipient: the node chosen in the form, else the selected node, else the first running one.
-fn resolve_recipient(
-    recipients: &[(NodeId, Status)],
-    chosen: Option<NodeId>,
-    selection: Selection,
-) -> Option<NodeId> {
-    let is_eligible = |candidate: NodeId| recipients.iter().any(|(id, _)| *id == candidate);
-    let selected = match selection {
-        Selection::Node(id) => Some(id),
-        _ => None,
-    };
-    let running =
-        recipients.iter().find(|(_, status)| *status == Status::Up).or(recipients.first()).map(|(id, _)| *id);
-    chosen.filter(|&id| is_eligible(id)).or(selected.filter(|&id| is_eligible(id))).or(running)
 }
 
 fn recipient_select(
@@ -299,21 +285,5 @@ fn stepper(
             <input class="num" type="number" aria-label={title} value={current} min={min.to_string()} max={max.to_string()} required=true {oninput} />
             <button type="button" onclick={step_to(incremented)} disabled={incremented.is_none()} aria-label={label(strings::INCREMENT)}>{ icon(Icon::Plus) }</button>
         </span>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn recipient_prefers_chosen_then_selected_then_running() {
-        let (one, two, three) = (NodeId::server(1), NodeId::server(2), NodeId::server(3));
-        let recipients = [(one, Status::Down), (two, Status::Up), (three, Status::Up)];
-        assert_eq!(resolve_recipient(&recipients, None, Selection::Nothing), Some(two));
-        assert_eq!(resolve_recipient(&recipients, None, Selection::Node(three)), Some(three));
-        assert_eq!(resolve_recipient(&recipients, Some(one), Selection::Node(three)), Some(one));
-        assert_eq!(resolve_recipient(&recipients, Some(NodeId::server(9)), Selection::Nothing), Some(two));
-        assert_eq!(resolve_recipient(&[], Some(one), Selection::Nothing), None);
     }
 }

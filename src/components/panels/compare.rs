@@ -1,8 +1,13 @@
 //! The sheet that starts a comparison, and the table that shows its results.
 
+use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_controller::intent::Intent;
+use faultscope_controller::reopen;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::verdicts::verdict_label;
 use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Session};
@@ -12,35 +17,8 @@ use yew::prelude::*;
 use super::sheet::Sheet;
 use super::variants::correctness_icon;
 use super::{PanelProps, statistics, verdicts};
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::Intent;
-use crate::state::reopen;
+use crate::components::icons::icon;
 use crate::strings;
-
-/// Display data for two compared runs.
-#[derive(Clone, PartialEq)]
-pub(crate) struct ComparisonSummary {
-    /// The labels that distinguish the runs.
-    pub(crate) names: [String; 2],
-    /// A note on what the runs have in common.
-    pub(crate) note: Option<LocalizedText>,
-    /// The last common step, or `None` if the runs have not diverged.
-    pub(crate) last_shared_step: Option<u64>,
-    /// The parts of the first run's spec that do not apply to the second.
-    pub(crate) omitted: Vec<String>,
-}
-
-impl ComparisonSummary {
-    /// Formats the comparison's heading.
-    pub(crate) fn title(&self, lang: Lang) -> String {
-        let [first, second] = &self.names;
-        let title = strings::COMPARISON_TITLE.fill(lang, &[("first", first), ("second", second)]);
-        match self.note {
-            None => title,
-            Some(note) => title + strings::LIST_SEPARATOR.get(lang) + note.get(lang),
-        }
-    }
-}
 
 /// Renders both runs' costs up to the cursor, and the verdicts that differ.
 pub(crate) fn cost_table(
@@ -119,12 +97,7 @@ fn verdict_rows(first: &Session, second: &Session, lang: Lang) -> Html {
         property.map_or_else(
             || strings::NOT_CHECKED.get(lang).to_owned(),
             |property| {
-                verdicts::verdict_label(
-                    &verdict::for_session(session, property),
-                    property.kind,
-                    session.step(),
-                    lang,
-                )
+                verdict_label(&verdict::for_session(session, property), property.kind, session.step(), lang)
             },
         )
     };

@@ -1,12 +1,13 @@
 //! A read-only text field with a button that copies it.
 
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The outcome of copying to the clipboard.

@@ -1,12 +1,14 @@
 //! Links from a lesson to its unit of the course, and on to the next lab.
 
+use faultscope_controller::site_content::{next_lab, unit_of};
+use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 
-use crate::components::lab_link::{Destination, lab_link};
+use crate::components::lab_link::lab_link;
 use crate::platform::host;
-use crate::site_content::{has_static_pages, next_lab, unit_of};
+use crate::site_content::has_static_pages;
 use crate::strings;
 
 /// Renders the link to a lab's unit on the course page, if the site has one.

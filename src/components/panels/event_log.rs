@@ -5,47 +5,33 @@
 
 use std::cell::RefCell;
 use std::rc::Rc;
-use std::sync::Arc;
 
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::event_log::{
+    DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
+};
+use faultscope_controller::view::panes::Pane;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_log_time, format_thousands};
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::ColorToken;
-use faultscope_sim::{IndexEntry, ScheduledAction, SimConfig, StepKind};
+use faultscope_sim::{IndexEntry, StepKind};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::PanelProps;
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::components::split_panes::Pane;
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::Intent;
 use crate::strings;
 
-/// The number of extra lines rendered above and below the viewport.
-const OVERSCAN_LINES: u64 = 8;
 /// The number of steps searched on each side of the cursor.
 const SEARCH_RADIUS_STEPS: u64 = 2_000;
 const MAX_SEARCH_RESULTS: usize = 200;
-/// The assumed line height until one has been measured.
-const DEFAULT_ROW_HEIGHT_PX: f64 = 24.0;
-/// The list's scroll position, height and row height, in pixels.
-#[derive(Clone, Copy, Debug, PartialEq)]
-struct Viewport {
-    top: f64,
-    height: f64,
-    row_height: f64,
-}
-
-impl Default for Viewport {
-    fn default() -> Self {
-        Self { top: 0.0, height: 480.0, row_height: DEFAULT_ROW_HEIGHT_PX }
-    }
-}
 
 /// The event log pane.
 #[component]
@@ -112,61 +98,6 @@ fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
     }
 }
 
-/// A cache of the steps whose index entries match a filter, extended as the run grows.
-#[derive(Default)]
-struct FilterCache {
-    config: Option<Arc<SimConfig>>,
-    actions: Vec<ScheduledAction>,
-    filter: Filter,
-    len: u64,
-    /// The matching steps, or `None` if all match.
-    steps: Option<Vec<u64>>,
-}
-
-impl FilterCache {
-    fn update(&mut self, session: &Session, filter: &Filter) {
-        let run = session.run();
-        let is_same = self.config.as_ref().is_some_and(|config| Arc::ptr_eq(config, run.config()))
-            && self.filter == *filter
-            && self.len <= run.len()
-            && self.actions == run.actions();
-        if !is_same {
-            *self = Self {
-                config: Some(run.config().clone()),
-                actions: run.actions().to_vec(),
-                filter: filter.clone(),
-                len: 0,
-                steps: (filter.node.is_some() || filter.category.is_some()).then(Vec::new),
-            };
-        }
-        if let Some(steps) = &mut self.steps {
-            let new_entries = (self.len + 1..).zip(run.index().skip(self.len as usize).iter());
-            steps.extend(new_entries.filter(|(_, entry)| filter.may_match(entry)).map(|(step, _)| step));
-        }
-        self.len = run.len();
-    }
-
-    fn len(&self) -> u64 {
-        self.steps.as_ref().map_or(self.len, |steps| steps.len() as u64)
-    }
-
-    /// Returns the steps of the zero-based lines `first..last`.
-    fn steps(&self, first: u64, last: u64) -> Vec<u64> {
-        match &self.steps {
-            None => (first + 1..=last).collect(),
-            Some(steps) => steps.get(first as usize..last as usize).unwrap_or_default().to_vec(),
-        }
-    }
-
-    /// Returns the zero-based line of `step`, or of the last matching step before it.
-    fn line_index(&self, step: u64) -> u64 {
-        match &self.steps {
-            None => step.saturating_sub(1),
-            Some(steps) => (steps.partition_point(|&candidate| candidate <= step) as u64).saturating_sub(1),
-        }
-    }
-}
-
 /// The lines to render and the heights of the spacers around them, in pixels.
 struct VisibleLines {
     lines: Vec<LogLine>,
@@ -175,21 +106,13 @@ struct VisibleLines {
 }
 
 fn visible_lines(session: &Session, cache: &FilterCache, viewport: Viewport, lang: Lang) -> VisibleLines {
-    let (first, last) = visible_range(viewport, cache.len());
+    let (first, last) = visible_range(viewport, cache.line_count());
     let lines = lines(session, &cache.steps(first, last), lang);
     VisibleLines {
         lines,
         above: first as f64 * viewport.row_height,
-        below: (cache.len() - last) as f64 * viewport.row_height,
+        below: (cache.line_count() - last) as f64 * viewport.row_height,
     }
-}
-
-/// Returns the half-open range of lines to render, including overscan.
-fn visible_range(viewport: Viewport, length: u64) -> (u64, u64) {
-    let first =
-        ((viewport.top / viewport.row_height).max(0.0) as u64).saturating_sub(OVERSCAN_LINES).min(length);
-    let count = (viewport.height / viewport.row_height).ceil().max(1.0) as u64 + 2 * OVERSCAN_LINES;
-    (first, (first + count).min(length))
 }
 
 /// Returns the inclusive range of steps that a text search covers.
@@ -390,51 +313,5 @@ fn follow_focus(list: &Element) {
     {
         // If this fails, the focus stays where it was.
         let _ = current.focus();
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn visible_range_is_bounded_by_viewport() {
-        let viewport = Viewport { top: 24_000.0, height: 240.0, row_height: 24.0 };
-        assert_eq!(visible_range(viewport, 1_000_000), (992, 1_018));
-        assert_eq!(visible_range(Viewport { top: 0.0, ..viewport }, 5), (0, 5));
-        assert_eq!(visible_range(viewport, 0), (0, 0));
-        assert_eq!(visible_range(Viewport { top: 1e12, ..viewport }, 10), (10, 10));
-    }
-
-    #[test]
-    fn step_maps_to_its_line_or_previous_match() {
-        let cache = FilterCache { len: 99, steps: Some(vec![3, 7, 20]), ..FilterCache::default() };
-        assert_eq!([1, 3, 8, 20, 99].map(|step| cache.line_index(step)), [0, 0, 1, 2, 2]);
-        assert_eq!(cache.steps(1, 3), [7, 20]);
-        assert_eq!(cache.steps(1, 9), [] as [u64; 0]);
-        assert_eq!(FilterCache { len: 9, ..FilterCache::default() }.steps(2, 4), [3, 4]);
-    }
-
-    #[test]
-    fn cache_grows_with_run_and_resets_on_change() {
-        let mut session = faultscope_labs::open("raft:basic;r1;s7").unwrap();
-        let filter = Filter { category: Some(EventCategory::Timers), ..Filter::default() };
-        let mut cache = FilterCache::default();
-        cache.update(&session, &filter);
-        let initial_len = cache.len();
-        session.play_ahead(5_000_000, 100_000);
-        cache.update(&session, &filter);
-        assert!(cache.len() > initial_len);
-        let mut fresh = FilterCache::default();
-        fresh.update(&session, &filter);
-        assert_eq!(cache.steps, fresh.steps);
-        session.seek_step(30);
-        session.apply_action(faultscope_sim::Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
-        cache.update(&session, &filter);
-        let mut fresh = FilterCache::default();
-        fresh.update(&session, &filter);
-        assert_eq!(cache.steps, fresh.steps, "changing the actions should invalidate the cache");
-        cache.update(&session, &Filter::default());
-        assert_eq!(cache.len(), session.len());
     }
 }

@@ -3,9 +3,11 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::experiment_form::ExperimentForm;
+use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
@@ -15,9 +17,8 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::settings::Field;
 use super::sheet::Sheet;
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::strings;
-use crate::worker::request::{ExperimentOptions, Request};
 use crate::worker::{now_ms, send_request};
 
 /// The target duration of one worker request. Cancellation is checked between requests.
@@ -64,46 +65,6 @@ struct ExperimentResults {
     chart: AttrValue,
     /// A caveat about censored trials. Empty if all trials finished.
     remark: AttrValue,
-}
-
-/// The values of the experiment form.
-#[derive(Clone, Debug, PartialEq)]
-struct ExperimentForm {
-    settings: Settings,
-    trials: String,
-    seed: String,
-}
-
-impl ExperimentForm {
-    fn new(experiment: &Experiment) -> Self {
-        Self {
-            settings: Settings::defaults(&(experiment.settings)()),
-            trials: experiment.trials.to_string(),
-            seed: "1".to_owned(),
-        }
-    }
-
-    /// Builds the worker request that starts the experiment, or an error that names the invalid field.
-    fn open_request(&self, lab: &str, experiment: &Experiment, lang: Lang) -> Result<Request, String> {
-        let number = |label: &str, text: &str| {
-            let digits: String = text.split_whitespace().collect();
-            digits.parse().map_err(|_| format!("{label}: {}", strings::EXPECTED_SEED.get(lang)))
-        };
-        let mut settings = Vec::new();
-        for setting in (experiment.settings)() {
-            if let Some(value) = self.settings.get(setting.key) {
-                settings.push((setting.key.to_owned(), value.to_string()));
-            }
-        }
-        Ok(Request::OpenExperiment(ExperimentOptions {
-            lab: lab.to_owned(),
-            id: experiment.id.to_owned(),
-            trials: number(strings::TRIALS.get(lang), &self.trials)?,
-            seed: number(strings::SEED.get(lang), &self.seed)?,
-            settings,
-            lang,
-        }))
-    }
 }
 
 /// Properties of [`ExperimentSheet`].
@@ -383,25 +344,4 @@ fn chart_width() -> u64 {
     let window =
         web_sys::window().and_then(|window| window.inner_width().ok()).and_then(|width| width.as_f64());
     (window.unwrap_or(MAX_CHART_WIDTH) - CHART_MARGIN).clamp(240.0, MAX_CHART_WIDTH) as u64
-}
-
-#[cfg(test)]
-mod tests {
-    use faultscope_labs::catalogue::experiments;
-
-    use super::*;
-
-    #[test]
-    fn worker_accepts_request_of_every_form() {
-        for (lab, experiment) in experiments() {
-            let form = ExperimentForm { trials: " 2".to_owned(), ..ExperimentForm::new(experiment) };
-            let response = crate::worker::handlers::handle_request(
-                form.open_request(lab.id, experiment, Lang::Zh).unwrap(),
-            )
-            .unwrap();
-            assert!(response.starts_with('{'), "{response}");
-            let empty = ExperimentForm { trials: String::new(), ..form };
-            assert!(empty.open_request(lab.id, experiment, Lang::En).is_err());
-        }
-    }
 }

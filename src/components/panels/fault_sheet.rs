@@ -1,5 +1,12 @@
 //! The sheet that lists the active faults and has forms for injecting node, zone and link faults.
 
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::fault_forms::{
+    FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
+    parse_random_faults, partition, validate,
+};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
@@ -10,14 +17,8 @@ use yew::prelude::*;
 
 use super::PanelProps;
 use super::action_list::ActionList;
-use super::fault_forms::{
-    FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
-    parse_random_faults, partition, validate,
-};
 use super::sheet::Sheet;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{Intent, Selection};
-use crate::state::session_handle::SessionHandle;
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The sheet with all fault forms.

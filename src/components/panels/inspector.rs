@@ -1,5 +1,10 @@
 //! The inspector, which shows a node's state and the changes made by its last step, or an in-flight message.
 
+use faultscope_controller::actions::inspected_node;
+use faultscope_controller::intent::{Intent, Overlay, Selection};
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
+use faultscope_controller::view::panes::Pane;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
@@ -13,10 +18,8 @@ use yew::prelude::*;
 
 use super::{PanelProps, context_actions, value};
 use crate::components::diagram::list::name_and_id;
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::components::split_panes::Pane;
-use crate::state::intent::{Intent, Overlay, Selection};
 use crate::strings;
 
 /// The inspector pane.
@@ -40,15 +43,6 @@ pub(crate) fn Inspector(props: &PanelProps) -> Html {
                 }
             }
         </section>
-    }
-}
-
-/// Returns the selected node, or else the first one.
-pub(crate) fn inspected_node(session: &Session, selection: Selection) -> Option<NodeId> {
-    let world = session.world();
-    match selection {
-        Selection::Node(id) if world.node(id).is_some() => Some(id),
-        _ => world.nodes().next().map(|node| node.id),
     }
 }
 
@@ -95,7 +89,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     let (Some(node), Some(inspection)) = (session.world().node(id), session.inspect(id)) else {
         return html! {};
     };
-    let actions = context_actions::node_actions(session, id, lang);
+    let actions = node_actions(session, id, lang);
     // The accent colour is reserved for changes made by the current step.
     let is_current_step = inspection.changed_at_step == session.step() && inspection.changed_at_step > 0;
     let fields = inspection.fields.iter();
@@ -198,7 +192,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let lang = props.lang;
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
-    let actions = context_actions::message_actions(flight, lang);
+    let actions = message_actions(flight, lang);
     let number = strings::MESSAGE_NUMBER.fill(lang, &[("number", &format_thousands(flight.id))]);
     html! {
         <>

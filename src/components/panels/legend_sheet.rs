@@ -1,12 +1,12 @@
 //! The diagram's legend, with each symbol drawn as in the diagram.
 
+use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_framework::render::diagram::{LegendEntry, legend};
 use faultscope_scene::{SvgOptions, Theme, svg};
 use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::state::intent::{Intent, Overlay};
 use crate::strings;
 
 /// The legend sheet.

@@ -1,6 +1,10 @@
 //! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
 //! lessons. The lab page owns the state.
 
+use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::lesson::{LessonOrigin, LessonState};
+use faultscope_controller::strings::verb_label;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::experiment::Experiment;
 use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
@@ -11,15 +15,13 @@ use faultscope_framework::run::lesson_progress::LessonProgress;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::about::{self, About};
+use super::about::About;
 use super::annotated_text::AnnotatedText;
 use super::command::Commands;
 use super::course_links::{next_lab_link, unit_link};
-use super::{LogTablePanel, PanelProps};
-use crate::components::icons::{Icon, icon};
+use super::{LogTablePanel, PanelProps, about};
+use crate::components::icons::icon;
 use crate::platform::{focus, host};
-use crate::state::intent::{Intent, LessonIntent, Overlay};
-use crate::state::lesson::LessonState;
 use crate::state::progress;
 use crate::strings;
 
@@ -30,17 +32,6 @@ pub(crate) struct LessonProps {
     /// The state of the open lesson, if any.
     pub lesson_state: LessonState,
     pub origin: LessonOrigin,
-}
-
-/// The origin of the open lesson.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LessonOrigin {
-    /// It is part of Faultscope.
-    BuiltIn,
-    /// A link, a file or the embedding page supplied it.
-    User,
-    /// It is the preview of a recording.
-    Recorder,
 }
 
 /// The open lesson, or the lab's introduction.
@@ -235,7 +226,8 @@ fn end_view(
         .iter()
         .skip(current.map_or(0, |current| current + 1))
         .chain(lab.lessons.iter().take(current.unwrap_or(0)));
-    let uncompleted = following.clone().find(|lesson| !progress::is_completed(lab, lesson.id));
+    let uncompleted =
+        following.clone().find(|lesson| !progress::completed_lessons().contains(lab, lesson.id));
     let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
     let next_lab = next_lab_link(lab, &lesson.lesson().id, lang);
     html! {
@@ -389,7 +381,7 @@ fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
             <ul class="budget">
                 { for goal_status.usage.iter().map(|(verb, used, allowed)| html! {
                     <li class={classes!((used > allowed).then_some("bad"))}>
-                        <span>{ strings::verb_label(verb, lang) }</span><b>{ format!("{used} / {allowed}") }</b>
+                        <span>{ verb_label(verb, lang) }</span><b>{ format!("{used} / {allowed}") }</b>
                     </li>
                 }) }
             </ul>
@@ -438,8 +430,7 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
 /// Renders the lab's problem statement and a button for the first uncompleted lesson. The style sheet shows
 /// it only in the *Learn* view.
 fn start_prompt(lab: &'static Lab, cx: &RenderContext) -> Html {
-    let uncompleted = lab.lessons.iter().find(|lesson| !progress::is_completed(lab, lesson.id));
-    let Some(source) = uncompleted.or(lab.lessons.first()) else { return html! {} };
+    let Some(source) = progress::completed_lessons().suggestion(lab) else { return html! {} };
     let onclick = cx.on_click(LessonIntent::Open(source.id));
     html! {
         <div class="intro">
@@ -494,7 +485,7 @@ fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
         let lang = cx.lang;
         let name = source.title.get(lang);
         let onclick = cx.on_click(LessonIntent::Open(source.id));
-        let glyph = if progress::is_completed(lab, source.id) {
+        let glyph = if progress::completed_lessons().contains(lab, source.id) {
             html! { <span class="pass">{ icon(Icon::Check) }<span class="visually-hidden">{ strings::DONE.get(lang) }</span></span> }
         } else {
             icon(Icon::Lesson)

@@ -1,13 +1,13 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::view::panes::Pane;
 use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
 use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::split_panes;
-use crate::components::split_panes::Pane;
-use crate::state::intent::{Intent, Selection};
 use crate::strings;
 
 /// The number of log indices shown.

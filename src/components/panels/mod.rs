@@ -15,7 +15,6 @@ mod downloads;
 mod event_log;
 mod experiment_sheet;
 mod fault_bar;
-mod fault_forms;
 mod fault_sheet;
 mod inspector;
 pub(crate) mod legend_sheet;
@@ -40,16 +39,18 @@ mod verdicts;
 mod why;
 
 pub(crate) use branch_sheet::BranchSheet;
-pub(crate) use compare::{CompareSheet, ComparisonSummary, cost_table};
+pub(crate) use compare::{CompareSheet, cost_table};
 pub(crate) use console::ConsolePanel;
 pub(crate) use event_log::EventLog;
 pub(crate) use experiment_sheet::ExperimentSheet;
 pub(crate) use fault_bar::fault_bar;
 pub(crate) use fault_sheet::FaultSheet;
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::session_handle::SessionHandle;
 use faultscope_framework::lab::i18n::Lang;
-pub(crate) use inspector::{Inspector, inspected_node};
+pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
-pub(crate) use lesson::{LessonOrigin, LessonPanel, LessonProps};
+pub(crate) use lesson::{LessonPanel, LessonProps};
 pub(crate) use log_table::LogTablePanel;
 pub(crate) use menu::Menu;
 pub(crate) use metrics::MetricsPanel;
@@ -65,9 +66,6 @@ pub(crate) use statistics::StatisticsPanel;
 pub(crate) use variants::VariantsSheet;
 pub(crate) use verdicts::{Verdicts, assumption_warning};
 use yew::prelude::*;
-
-use crate::state::intent::{Intent, Selection};
-use crate::state::session_handle::SessionHandle;
 
 /// Properties shared by all panels.
 #[derive(Clone, PartialEq, Properties)]

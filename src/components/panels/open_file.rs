@@ -1,15 +1,15 @@
 //! Imports a run from a file, replacing the displayed one, or checks a history.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::Lang;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::history_picker::history_picker;
-use crate::components::icons::{Icon, icon};
-use crate::lazy::{ImportFailure, ImportSource};
-use crate::platform::files;
-use crate::state::intent::Intent;
+use crate::components::icons::icon;
+use crate::lazy::{ImportFailure, ImportSource, run_loader};
 use crate::strings;
 
 /// Properties of [`OpenFile`].
@@ -32,7 +32,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
             let (error, on_intent) = (error.clone(), on_intent.clone());
             if let Some(source) = ImportSource::first_file(input.files()) {
                 spawn_local(async move {
-                    match files::read_and_validate(source).await {
+                    match run_loader::read_and_validate(source).await {
                         Ok(intent) => {
                             error.set(None);
                             on_intent.emit(intent);

@@ -2,6 +2,9 @@
 //!
 //! Each lab has one draft, which is stored on the device after every change.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::url;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
@@ -14,9 +17,8 @@ use super::PanelProps;
 use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::platform::{focus, route, storage};
-use crate::state::intent::Intent;
 use crate::strings;
 
 const STORAGE_KEY: &str = "faultscope.drafts";
@@ -195,7 +197,7 @@ fn exports(text: &str, lang: Lang) -> Html {
         Ok(lesson) => lesson,
         Err(error) => return html! { <p class="error-text" role="alert">{ error.message(lang) }</p> },
     };
-    let link = route::base_url() + &route::fragment(&lesson_link::join(&lesson.run.to_string(), text));
+    let link = route::base_url() + &url::fragment(&lesson_link::join(&lesson.run.to_string(), text));
     html! {
         <>
             <CopyField id="lesson-block" title={strings::MARKDOWN_BLOCK} help={strings::MARKDOWN_BLOCK_HELP} text={fenced_block(text)} {lang} />

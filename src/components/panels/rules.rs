@@ -5,6 +5,9 @@
 
 use std::cell::Cell;
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::lab::Rule;
 use faultscope_framework::lab::i18n::Lang;
@@ -16,10 +19,8 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use super::PanelProps;
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::components::split_panes::Pane;
-use crate::state::intent::Intent;
 use crate::strings;
 
 /// The time for which auto-scrolling is suspended after the user scrolls.

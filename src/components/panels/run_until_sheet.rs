@@ -1,5 +1,7 @@
 //! The sheet for running forwards or backwards to an event, or until a typed condition.
 
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::view::icon::Icon;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::run::session::Breakpoint;
@@ -9,8 +11,7 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::diagram::list::name_and_id;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{Intent, Selection};
+use crate::components::icons::icon;
 use crate::strings;
 
 /// Example conditions, which fill in the field when clicked.

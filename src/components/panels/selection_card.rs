@@ -1,5 +1,8 @@
 //! The card of actions for the selection: a popover on wide screens and a bottom sheet on phones.
 
+use faultscope_controller::intent::{Intent, Overlay, Selection, Tab};
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::run::session::Session;
@@ -9,8 +12,7 @@ use yew::prelude::*;
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
 use crate::components::diagram::list::name_and_id;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::{Intent, Overlay, Selection, Tab};
+use crate::components::icons::icon;
 use crate::strings;
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
@@ -62,7 +64,7 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
     let node = session.world().node(id)?;
-    let actions = context_actions::node_actions(session, id, props.lang);
+    let actions = node_actions(session, id, props.lang);
     let inspect = {
         let on_intent = props.on_intent.clone();
         Callback::from(move |_: MouseEvent| {
@@ -115,7 +117,7 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> (String, Html) {
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
-    let actions = context_actions::message_actions(flight, props.lang);
+    let actions = message_actions(flight, props.lang);
     let content = html! {
         <>
             <div class="selection-header">

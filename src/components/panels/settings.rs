@@ -1,17 +1,20 @@
 //! The settings form for the variant, network and disks, generated from their schema. A change restarts the
 //! run with the same actions, and invalid input is reported inline.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::settings::{
+    RawInput, describe_valid_values, format_value, next_seed, unit_symbol,
+};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
-use faultscope_framework::lab::text_setting::MAX_WORD_LEN;
-use faultscope_framework::lab::units::{format_scaled, parse_scaled};
+use faultscope_framework::lab::units::parse_scaled;
 use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::components::icons::{Icon, icon};
-use crate::state::intent::Intent;
+use crate::components::icons::icon;
 use crate::strings;
 
 /// The largest difference between minimum and maximum for which an integer setting gets a slider.
@@ -90,79 +93,6 @@ pub(super) fn Field(props: &FieldProps) -> Html {
                 { error.as_deref().unwrap_or(setting.help.get(*lang)) }
             </p>
         </div>
-    }
-}
-
-/// Unparsed input from a control.
-enum RawInput {
-    Number(String),
-    Range(String, String),
-    Choice(&'static str),
-    Rules(String),
-    FreeText(String),
-}
-
-impl RawInput {
-    /// Converts the input to run spec syntax, or returns `None` if it does not parse.
-    fn to_spec_value(&self, setting: &Setting) -> Option<String> {
-        let decimals = decimals(setting.unit);
-        match self {
-            Self::Choice(key) => Some((*key).to_owned()),
-            Self::Rules(text) => Some(text.clone()),
-            Self::FreeText(text) => setting.parse(&setting.encode_text(text)).map(|value| value.to_string()),
-            Self::Number(number) => parse_scaled(number, decimals).map(|number| number.to_string()),
-            Self::Range(low, high) => {
-                Some(format!("{}-{}", parse_scaled(low, decimals)?, parse_scaled(high, decimals)?))
-            }
-        }
-    }
-}
-
-/// Returns the power of ten between the displayed and stored units: milliseconds and microseconds, or per
-/// cent and ppm.
-const fn decimals(unit: Unit) -> u32 {
-    match unit {
-        Unit::Count => 0,
-        Unit::Micros => 3,
-        Unit::Ppm => 4,
-    }
-}
-
-const fn unit_symbol(unit: Unit) -> &'static str {
-    match unit {
-        Unit::Count => "",
-        Unit::Micros => "ms",
-        Unit::Ppm => "%",
-    }
-}
-
-fn format_value(number: u64, unit: Unit) -> String {
-    format_scaled(number, decimals(unit))
-}
-
-/// Describes the valid values in the displayed unit.
-fn describe_valid_values(setting: &Setting, lang: Lang) -> String {
-    let unit = setting.unit;
-    let bounds = |min, max| {
-        [
-            ("min", format_value(min, unit)),
-            ("max", format_value(max, unit)),
-            ("unit", unit_symbol(unit).to_owned()),
-        ]
-    };
-    let format_bounds = |text: faultscope_framework::lab::i18n::LocalizedText,
-                         bounds: [(&str, String); 3]| {
-        let args: Vec<(&str, &str)> = bounds.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        text.fill(lang, &args).replace(" .", ".").replace(" 。", "。")
-    };
-    match setting.kind {
-        SettingKind::Number { min, max, .. } => format_bounds(strings::EXPECTED_NUMBER, bounds(min, max)),
-        SettingKind::Range { min, max, .. } => format_bounds(strings::EXPECTED_RANGE, bounds(min, max)),
-        SettingKind::Choice { .. } | SettingKind::Rules { .. } | SettingKind::Code => setting.expected(lang),
-        SettingKind::FreeText { max_words, .. } => {
-            let args = [("max", &*max_words.to_string()), ("letters", &*MAX_WORD_LEN.to_string())];
-            strings::EXPECTED_PASSAGE.fill(lang, &args)
-        }
     }
 }
 
@@ -344,64 +274,5 @@ fn SeedField(props: &SeedFieldProps) -> Html {
             if *has_random_failed { <p class="note bad" role="alert">{ strings::RANDOM_SEED_FAILED.get(lang) }</p> }
             <p class="help" id="set-seed-help" role={is_invalid.then_some("alert")}>{ help.get(lang) }</p>
         </div>
-    }
-}
-
-/// Increments the seed instead of randomising it, so that all users see the same sequence.
-const fn next_seed(seed: u64) -> u64 {
-    if seed >= u32::MAX as u64 { 1 } else { seed + 1 }
-}
-
-#[cfg(test)]
-mod tests {
-    use faultscope_framework::lab::i18n::LocalizedText;
-
-    use super::*;
-
-    const LATENCY: Setting = Setting {
-        preset: None,
-        limit: None,
-        key: "latency_us",
-        title: LocalizedText::new("Latency", "延迟"),
-        help: LocalizedText::new("", ""),
-        unit: Unit::Micros,
-        kind: SettingKind::Range { min: 0, max: 10_000_000, default: (1_000, 2_000) },
-    };
-
-    #[test]
-    fn millis_input_converts_to_micros() {
-        let text =
-            |low: &str, high: &str| RawInput::Range(low.to_owned(), high.to_owned()).to_spec_value(&LATENCY);
-        assert_eq!(text("1.5", "20").as_deref(), Some("1500-20000"));
-        assert_eq!(text("1.5", "soon"), None);
-    }
-
-    #[test]
-    fn errors_use_displayed_unit() {
-        for lang in Lang::ALL {
-            let message = describe_valid_values(&LATENCY, lang);
-            assert!(message.contains("10000 ms"), "{message}");
-        }
-        let count = Setting {
-            unit: Unit::Count,
-            kind: SettingKind::Number { min: 1, max: 9, default: 5 },
-            ..LATENCY
-        };
-        assert_eq!(describe_valid_values(&count, Lang::En), "Expected a number from 1 to 9.");
-        let text = Setting {
-            kind: SettingKind::FreeText { max_words: 200, default: "", is_verbatim: false },
-            ..LATENCY
-        };
-        for lang in Lang::ALL {
-            let message = describe_valid_values(&text, lang);
-            assert!(message.contains("200") && message.contains("60"), "{message}");
-        }
-    }
-
-    #[test]
-    fn next_seed_always_differs() {
-        for seed in [0, 1, 42, u64::from(u32::MAX), u64::MAX] {
-            assert_ne!(next_seed(seed), seed);
-        }
     }
 }

@@ -1,5 +1,7 @@
 //! Run statistics up to the cursor: messages by kind, bytes, latency, availability, writes and timeouts.
 
+use faultscope_controller::view::panels::statistics::{bin_latencies, format_duration, format_percent};
+use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_thousands;
@@ -9,10 +11,7 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::inspector::message_icon;
 use crate::components::split_panes;
-use crate::components::split_panes::Pane;
 use crate::strings;
-
-const HISTOGRAM_BINS: usize = 24;
 
 /// The statistics pane.
 #[component]
@@ -157,23 +156,6 @@ fn no_value() -> String {
     "–".to_owned()
 }
 
-fn format_percent(permille: u64) -> String {
-    match permille % 10 {
-        0 => format!("{} %", permille / 10),
-        tenths => format!("{}.{tenths} %", permille / 10),
-    }
-}
-
-/// Formats a duration to about three digits, the precision of the latency data.
-fn format_duration(us: u64) -> String {
-    match us {
-        0..1_000 => format!("{us} µs"),
-        1_000..10_000 => format!("{}.{} ms", us / 1_000, us / 100 % 10),
-        10_000..1_000_000 => format!("{} ms", us / 1_000),
-        _ => format!("{}.{:02} s", format_thousands(us / 1_000_000), us / 10_000 % 100),
-    }
-}
-
 /// Renders the latency distribution on a log scale.
 fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
     let buckets: Vec<(u64, u64, u32)> = latencies.buckets().collect();
@@ -194,44 +176,5 @@ fn histogram(latencies: &LatencyHistogram, lang: Lang) -> Html {
             </svg>
             <figcaption class="muted">{ label }</figcaption>
         </figure>
-    }
-}
-
-/// Counts the latencies in logarithmically spaced bins from `low_us` to `high_us`.
-fn bin_latencies(buckets: &[(u64, u64, u32)], low_us: u64, high_us: u64) -> Vec<u32> {
-    let log = |us: u64| (us.max(1) as f64).ln();
-    let (first, span) = (log(low_us), (log(high_us) - log(low_us)).max(0.001));
-    let mut bins = vec![0; HISTOGRAM_BINS];
-    for &(low, high, count) in buckets {
-        let middle = log(low / 2 + high / 2 + (low & high & 1));
-        let index = ((middle - first) / span * HISTOGRAM_BINS as f64).clamp(0.0, HISTOGRAM_BINS as f64 - 1.0);
-        bins[index as usize] += count;
-    }
-    bins
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn formats_durations_and_percentages() {
-        let cases =
-            [(0, "0 µs"), (842, "842 µs"), (4_260, "4.2 ms"), (41_983, "41 ms"), (1_346_000, "1.34 s")];
-        for (us, expected) in cases {
-            assert_eq!(format_duration(us), expected);
-        }
-        assert_eq!(
-            (format_percent(1_000), format_percent(982), format_percent(0)),
-            ("100 %".into(), "98.2 %".into(), "0 %".into())
-        );
-    }
-
-    #[test]
-    fn binning_preserves_total_count() {
-        let buckets = [(1_000, 1_000, 3), (10_000, 10_200, 5), (900_000, 1_000_000, 1)];
-        let bins = bin_latencies(&buckets, 1_000, 1_000_000);
-        assert_eq!((bins.len(), bins.iter().sum::<u32>(), bins[0]), (HISTOGRAM_BINS, 9, 3));
-        assert_eq!(bin_latencies(&[(7, 7, 2)], 7, 7).iter().sum::<u32>(), 2);
     }
 }

@@ -1,6 +1,9 @@
 //! Renders JSON values from node state and messages, with differences from a previous value. Arrays become
 //! cells, objects collapsible lines, and uniform objects tables.
 
+use faultscope_controller::view::panels::value::{
+    ItemDiff, diff_items, format_count, format_scalar, is_scalar, summarize, table_columns,
+};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::{Map, Value};
@@ -14,9 +17,6 @@ const VISIBLE_ITEMS: usize = 12;
 const VISIBLE_LINES: usize = 8;
 /// The maximum number of collapsed items rendered, which bounds the DOM size as logs grow.
 const MAX_COLLAPSED_ITEMS: usize = 200;
-const MAX_COLUMNS: usize = 4;
-/// The maximum length of an inline array summary.
-const MAX_SUMMARY_CHARS: usize = 28;
 
 /// Renders a value.
 pub(crate) fn render(value: &Value, lang: Lang) -> Html {
@@ -48,75 +48,6 @@ fn render_previous(previous: &Value, lang: Lang) -> Html {
             <span class="change-arrow" aria-hidden="true">{ "→" }</span>
         </>
     }
-}
-
-/// Summarises a value. Long or nested collections are reduced to their length.
-pub(crate) fn summarize(value: &Value, lang: Lang) -> String {
-    let text = match value {
-        Value::Array(items) if items.iter().all(is_scalar) => {
-            items.iter().map(|item| format_scalar(item, lang)).collect::<Vec<_>>().join(", ")
-        }
-        Value::Array(items) => format_count(items.len(), lang),
-        Value::Object(map) => format_count(map.len(), lang),
-        other => return format_scalar(other, lang),
-    };
-    match value {
-        Value::Array(items) if items.is_empty() => strings::EMPTY.get(lang).to_owned(),
-        Value::Array(items) if text.chars().count() > MAX_SUMMARY_CHARS => format_count(items.len(), lang),
-        _ => text,
-    }
-}
-
-fn format_count(length: usize, lang: Lang) -> String {
-    match length {
-        0 => strings::EMPTY.get(lang).to_owned(),
-        1 => strings::ONE_ENTRY.get(lang).to_owned(),
-        _ => strings::ENTRIES.fill(lang, &[("count", &format_thousands(length as u64))]),
-    }
-}
-
-fn is_scalar(value: &Value) -> bool {
-    !matches!(value, Value::Array(_) | Value::Object(_))
-}
-
-/// Formats a scalar or an empty collection.
-fn format_scalar(value: &Value, lang: Lang) -> String {
-    match value {
-        Value::Null => strings::NONE.get(lang).to_owned(),
-        Value::Bool(true) => strings::YES.get(lang).to_owned(),
-        Value::Bool(false) => strings::NO.get(lang).to_owned(),
-        Value::String(text) if text.is_empty() => strings::EMPTY.get(lang).to_owned(),
-        Value::String(text) => text.clone(),
-        Value::Array(_) | Value::Object(_) => strings::EMPTY.get(lang).to_owned(),
-        Value::Number(number) => number.to_string(),
-    }
-}
-
-/// The status of an array item in a diff.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ItemDiff {
-    Unchanged,
-    Added,
-    Removed,
-}
-
-/// Diffs two arrays, treating their common prefix and suffix as unchanged.
-fn diff_items<'a>(items: &'a [Value], old: Option<&'a Vec<Value>>) -> Vec<(ItemDiff, &'a Value)> {
-    let Some(old) = old else { return items.iter().map(|item| (ItemDiff::Unchanged, item)).collect() };
-    let prefix = items.iter().zip(old).take_while(|(current, previous)| current == previous).count();
-    let (new_rest, old_rest) = (&items[prefix..], &old[prefix..]);
-    let suffix_len = new_rest
-        .iter()
-        .rev()
-        .zip(old_rest.iter().rev())
-        .take_while(|(current, previous)| current == previous)
-        .count();
-    let (added, kept) = new_rest.split_at(new_rest.len() - suffix_len);
-    let removed = &old_rest[..old_rest.len() - suffix_len];
-    let tag = |change: ItemDiff| move |item: &'a Value| (change, item);
-    let prefix = items[..prefix].iter().map(tag(ItemDiff::Unchanged));
-    let changed = removed.iter().map(tag(ItemDiff::Removed)).chain(added.iter().map(tag(ItemDiff::Added)));
-    prefix.chain(changed).chain(kept.iter().map(tag(ItemDiff::Unchanged))).collect()
 }
 
 fn render_array(items: &[Value], old: Option<&Vec<Value>>, lang: Lang) -> Html {
@@ -213,26 +144,6 @@ fn render_entry(key: &str, value: &Value, previous: Option<Option<&Value>>, lang
     }
 }
 
-/// Returns the shared keys if the values can form a table: two or more objects with the same few scalar
-/// fields.
-fn table_columns<'a>(mut rows: impl Iterator<Item = &'a Value>) -> Option<Vec<&'a str>> {
-    let Value::Object(first) = rows.next()? else { return None };
-    let columns: Vec<&str> = first.keys().map(String::as_str).collect();
-    let has_columns = |row: &Value| {
-        let Value::Object(row) = row else { return false };
-        row.len() == columns.len() && columns.iter().all(|key| row.get(*key).is_some_and(is_scalar))
-    };
-    let is_few = (1..=MAX_COLUMNS).contains(&columns.len());
-    // A single row is more compact as a line.
-    let mut count = 1;
-    let is_uniform = has_columns(&Value::Object(first.clone()))
-        && rows.all(|row| {
-            count += 1;
-            has_columns(row)
-        });
-    (is_few && is_uniform && count > 1).then_some(columns)
-}
-
 /// Renders an object of uniform objects, one per row.
 fn render_table(map: &Map<String, Value>, previous: Option<&Value>, lang: Lang) -> Html {
     let columns = table_columns(map.values()).unwrap_or_default();
@@ -272,63 +183,5 @@ fn collapsed(hidden: usize, lang: Lang, content: impl FnOnce() -> Html) -> Html 
             if omitted > 0 { <span class="scalar">{ "… " }{ format_count(omitted, lang) }</span> }
             { content() }
         </details>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn long_array_is_summarized_by_length() {
-        assert_eq!(summarize(&json!([1, 2, 3]), Lang::En), "1, 2, 3");
-        let long: Vec<u64> = (1_000_000..1_000_050).collect();
-        assert_eq!(summarize(&json!(long), Lang::En), "50 entries");
-        assert_eq!(summarize(&json!([[1, "x"], [2, "y"]]), Lang::En), "2 entries");
-        assert_eq!(summarize(&json!([[1, "x"]]), Lang::En), "1 entry");
-    }
-
-    #[test]
-    fn empty_values_have_labels() {
-        for lang in Lang::ALL {
-            for value in [json!(null), json!(""), json!([]), json!({})] {
-                assert!(!summarize(&value, lang).is_empty(), "{value} {lang:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn diff_marks_added_and_removed_items() {
-        let diff = |current: Value, previous: Value| -> String {
-            let (Value::Array(current), Value::Array(previous)) = (current, previous) else {
-                panic!("both values should be arrays")
-            };
-            let format_change = |(change, item): &(ItemDiff, &Value)| match change {
-                ItemDiff::Unchanged => item.to_string(),
-                ItemDiff::Added => format!("+{item}"),
-                ItemDiff::Removed => format!("-{item}"),
-            };
-            diff_items(&current, Some(&previous)).iter().map(format_change).collect::<Vec<_>>().join(" ")
-        };
-        assert_eq!(diff(json!([1, 2, 3]), json!([1, 2])), "1 2 +3");
-        assert_eq!(diff(json!([1, 4]), json!([1, 2, 3])), "1 -2 -3 +4");
-        assert_eq!(diff(json!([2, 3]), json!([1, 2, 3])), "-1 2 3");
-        assert_eq!(diff(json!([1, 1]), json!([1, 1, 1])), "1 1 -1");
-        assert_eq!(diff(json!([]), json!([7])), "-7");
-    }
-
-    #[test]
-    fn uniform_objects_form_table() {
-        let columns = |value: Value| match value {
-            Value::Object(map) => table_columns(map.values()).map(|columns| columns.join(" ")),
-            _ => None,
-        };
-        assert_eq!(columns(json!({"n1": {"a": 1, "b": 2}, "n2": {"a": 3, "b": null}})), Some("a b".into()));
-        assert_eq!(columns(json!({"n1": {"a": 1}, "n2": {"b": 3}})), None);
-        assert_eq!(columns(json!({"n1": {"a": [1]}, "n2": {"a": [3]}})), None);
-        assert_eq!(columns(json!({"n1": {"a": 1}})), None, "a single row should not form a table");
-        assert_eq!(columns(json!({"n1": 1, "n2": 2})), None);
     }
 }

@@ -7,16 +7,16 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_controller::intent::{Intent, Overlay};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::components::notice;
-use crate::state::intent::{Intent, Overlay};
-use crate::state::session_handle::SessionHandle;
 use crate::strings;
-use crate::worker::request::Request;
 use crate::worker::send_request;
 
 /// The number of replays per worker request. Cancellation is checked between requests.

@@ -6,6 +6,10 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
@@ -22,13 +26,9 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlElement, Node};
 use yew::NodeRef;
 
-use super::window::{panned, scrolled_to, with_margins, zoomed};
 use crate::components::diagram::Painter;
 use crate::components::timeline::Playhead;
 use crate::pages::lab::listeners;
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::{Intent, Selection};
-use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
 /// The maximum number of steps drawn individually. Larger windows show message density.

@@ -1,127 +1,32 @@
-//! Recognises hover, tap, pan and pinch gestures on the space-time diagram.
+//! Passes pointer events on the space-time diagram to its gesture tracker.
 
-use faultscope_scene::Point;
+use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
 use web_sys::{Element, PointerEvent};
 
 use super::canvas_position;
 
-/// The distance after which a press becomes a drag.
-const DRAG_THRESHOLD_PX: f64 = 4.0;
-
-/// The active pointers and whether they have moved.
-#[derive(Default)]
-pub(super) struct GestureTracker {
-    pressed: Vec<(i32, Point)>,
-    start: Point,
-    has_moved: bool,
+pub(super) fn on_down(tracker: &mut GestureTracker, event: &PointerEvent, surface: &Element) {
+    if event.button() > 0 {
+        return;
+    }
+    // Capturing fails only if the pointer is already gone.
+    let _ = surface.set_pointer_capture(event.pointer_id());
+    tracker.press(event.pointer_id(), canvas_position(event, surface));
 }
 
-/// A recognised gesture.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Gesture {
-    Nothing,
-    /// A pointer moved without being pressed.
-    Hover(Point),
-    /// A press without a drag, and whether it came from a touch or pen.
-    Tap(Point, bool),
-    /// A drag by this many pixels to the right.
-    Pan(f64),
-    /// A pinch: the x position of its centre, and a scale factor that is above 1 when the fingers move
-    /// together.
-    Pinch(f64, f64),
+pub(super) fn on_move(tracker: &mut GestureTracker, event: &PointerEvent, surface: &Element) -> Gesture {
+    let at = canvas_position(event, surface);
+    if event.buttons() & 1 == 0 {
+        tracker.release_all();
+        return Gesture::Hover(at);
+    }
+    tracker.drag(event.pointer_id(), at)
 }
 
-impl GestureTracker {
-    pub(super) fn on_down(&mut self, event: &PointerEvent, surface: &Element) {
-        if event.button() > 0 {
-            return;
-        }
-        // Capturing fails only if the pointer is already gone.
-        let _ = surface.set_pointer_capture(event.pointer_id());
-        self.press(event.pointer_id(), canvas_position(event, surface));
-    }
-
-    pub(super) fn on_move(&mut self, event: &PointerEvent, surface: &Element) -> Gesture {
-        let at = canvas_position(event, surface);
-        if event.buttons() & 1 == 0 {
-            self.pressed.clear();
-            return Gesture::Hover(at);
-        }
-        self.drag(event.pointer_id(), at)
-    }
-
-    pub(super) fn on_up(&mut self, event: &PointerEvent) -> Gesture {
-        let is_cancelled = event.type_() == "pointercancel";
-        match self.release(event.pointer_id()) {
-            Some(at) if !is_cancelled => Gesture::Tap(at, event.pointer_type() != "mouse"),
-            _ => Gesture::Nothing,
-        }
-    }
-
-    fn press(&mut self, id: i32, at: Point) {
-        self.pressed.retain(|(pointer_id, _)| *pointer_id != id);
-        self.pressed.push((id, at));
-        (self.start, self.has_moved) = (at, self.pressed.len() > 1);
-    }
-
-    fn drag(&mut self, id: i32, at: Point) -> Gesture {
-        let Some(index) = self.pressed.iter().position(|(pointer_id, _)| *pointer_id == id) else {
-            return Gesture::Nothing;
-        };
-        let previous = std::mem::replace(&mut self.pressed[index].1, at);
-        match self.pressed[..] {
-            [_] if self.has_moved => Gesture::Pan(at.x - previous.x),
-            [_] if at.distance(self.start) > DRAG_THRESHOLD_PX => {
-                self.has_moved = true;
-                Gesture::Pan(at.x - self.start.x)
-            }
-            [(_, first), (_, second)] => {
-                let other = if index == 0 { second } else { first };
-                let spread = |to: Point| other.distance(to).max(8.0);
-                Gesture::Pinch(f64::midpoint(first.x, second.x), spread(previous) / spread(at))
-            }
-            _ => Gesture::Nothing,
-        }
-    }
-
-    /// Releases a pointer. Returns its position if the gesture was a tap.
-    fn release(&mut self, id: i32) -> Option<Point> {
-        let index = self.pressed.iter().position(|(pointer_id, _)| *pointer_id == id)?;
-        let (_, at) = self.pressed.remove(index);
-        (!self.has_moved && self.pressed.is_empty()).then_some(at)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn at(x: f64) -> Point {
-        Point::new(x, 20.0)
-    }
-
-    #[test]
-    fn drag_threshold_separates_tap_from_pan() {
-        let mut tracker = GestureTracker::default();
-        tracker.press(1, at(100.0));
-        assert_eq!(tracker.drag(1, at(102.0)), Gesture::Nothing);
-        assert_eq!(tracker.release(1), Some(at(102.0)));
-        tracker.press(1, at(100.0));
-        assert_eq!(tracker.drag(1, at(110.0)), Gesture::Pan(10.0));
-        assert_eq!(tracker.drag(1, at(107.0)), Gesture::Pan(-3.0));
-        assert_eq!(tracker.release(1), None);
-        assert_eq!(tracker.drag(1, at(0.0)), Gesture::Nothing, "a released pointer should not pan");
-    }
-
-    #[test]
-    fn two_pointers_pinch_without_tapping() {
-        let mut tracker = GestureTracker::default();
-        tracker.press(1, at(100.0));
-        tracker.press(2, at(200.0));
-        assert_eq!(tracker.drag(2, at(300.0)), Gesture::Pinch(200.0, 0.5));
-        assert_eq!(tracker.drag(1, at(200.0)), Gesture::Pinch(250.0, 2.0));
-        assert_eq!(tracker.release(2), None);
-        assert_eq!(tracker.drag(1, at(190.0)), Gesture::Pan(-10.0));
-        assert_eq!(tracker.release(1), None);
+pub(super) fn on_up(tracker: &mut GestureTracker, event: &PointerEvent) -> Gesture {
+    let is_cancelled = event.type_() == "pointercancel";
+    match tracker.release(event.pointer_id()) {
+        Some(at) if !is_cancelled => Gesture::Tap(at, event.pointer_type() != "mouse"),
+        _ => Gesture::Nothing,
     }
 }

@@ -1,5 +1,6 @@
 //! The menu for reordering, collapsing and hiding lanes. It is the keyboard alternative to dragging.
 
+use faultscope_controller::view::spacetime::lanes::{LANE_MODES, LaneCommand, LaneMode, lane_mode};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
@@ -9,64 +10,6 @@ use yew::prelude::*;
 
 use crate::components::panels::Menu;
 use crate::strings;
-
-/// A change to the lane arrangement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LaneCommand {
-    /// Moves a lane one position down (`true`) or up.
-    Shift(NodeId, bool),
-    SetMode(NodeId, LaneMode),
-    /// Sets whether all clients share one lane.
-    MergeClients(bool),
-    /// Shows all hidden lanes.
-    Unhide,
-    /// Restores the default arrangement.
-    Reset,
-}
-
-/// The display mode of a lane.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LaneMode {
-    Full,
-    Thin,
-    Hidden,
-}
-
-const LANE_MODES: [(LaneMode, &str, LocalizedText); 3] = [
-    (LaneMode::Full, "full", strings::LANE_FULL),
-    (LaneMode::Thin, "thin", strings::LANE_THIN),
-    (LaneMode::Hidden, "hidden", strings::LANE_HIDDEN),
-];
-
-impl LaneCommand {
-    pub(super) fn apply(self, arrangement: &mut LaneLayout, default_order: &[NodeId]) {
-        match self {
-            Self::Shift(node, down) => _ = arrangement.shift(default_order, node, down),
-            Self::SetMode(node, mode) => {
-                arrangement.thin.remove(&node);
-                arrangement.hidden.remove(&node);
-                match mode {
-                    LaneMode::Full => {}
-                    LaneMode::Thin => _ = arrangement.thin.insert(node),
-                    LaneMode::Hidden => _ = arrangement.hidden.insert(node),
-                }
-            }
-            Self::MergeClients(is_merged) => arrangement.merges_clients = Some(is_merged),
-            Self::Unhide => arrangement.hidden.clear(),
-            Self::Reset => *arrangement = LaneLayout::default(),
-        }
-    }
-}
-
-fn lane_mode(arrangement: &LaneLayout, node: NodeId) -> LaneMode {
-    if arrangement.hidden.contains(&node) {
-        LaneMode::Hidden
-    } else if arrangement.thin.contains(&node) {
-        LaneMode::Thin
-    } else {
-        LaneMode::Full
-    }
-}
 
 /// Renders the lanes menu and, if any lanes are hidden, a button that shows them.
 pub(super) fn menu(
@@ -143,29 +86,5 @@ fn lane_item(
             { shift(false, strings::MOVE_UP, "M8 13V3M4 7l4-4 4 4") }
             { shift(true, strings::MOVE_DOWN, "M8 3v10M4 9l4 4 4-4") }
         </li>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lane_commands_are_reversible() {
-        let default_order: Vec<NodeId> = (1..=3).map(NodeId::server).collect();
-        let node = NodeId::server(2);
-        let mut arrangement = LaneLayout::default();
-        for (mode, ..) in LANE_MODES {
-            LaneCommand::SetMode(node, mode).apply(&mut arrangement, &default_order);
-            assert_eq!(lane_mode(&arrangement, node), mode);
-        }
-        assert_eq!(arrangement.rows(&default_order).len(), 2);
-        LaneCommand::Unhide.apply(&mut arrangement, &default_order);
-        assert_eq!(arrangement, LaneLayout::default());
-        LaneCommand::Shift(node, true).apply(&mut arrangement, &default_order);
-        LaneCommand::MergeClients(true).apply(&mut arrangement, &default_order);
-        assert_ne!(arrangement, LaneLayout::default());
-        LaneCommand::Reset.apply(&mut arrangement, &default_order);
-        assert_eq!(arrangement, LaneLayout::default());
     }
 }

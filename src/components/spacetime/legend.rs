@@ -1,14 +1,14 @@
 //! The legend of the space-time diagram's message colours. Clicking an entry highlights its messages in both
 //! diagrams and the log.
 
+use faultscope_controller::highlight::Highlight;
+use faultscope_controller::intent::Intent;
 use faultscope_core::collections::sort;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::ColorToken;
 use yew::prelude::*;
 
-use crate::state::highlight::Highlight;
-use crate::state::intent::Intent;
 use crate::strings;
 
 /// Renders the legend with one entry per colour. Replies have the colour of their request.

@@ -8,26 +8,25 @@ mod canvas;
 mod gesture;
 mod lanes_menu;
 mod legend;
-mod window;
 
 use std::rc::Rc;
 
 pub(crate) use canvas::{DragHandle, SpacetimeCanvas};
+use faultscope_controller::highlight::Highlight;
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
+use faultscope_controller::view::spacetime::lanes::LaneCommand;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::spacetime::{LanePlacement, natural_order};
 use faultscope_scene::{Point, Theme};
-use gesture::{Gesture, GestureTracker};
 use gloo::events::{EventListener, EventListenerOptions};
-use lanes_menu::LaneCommand;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement, WheelEvent};
 use yew::prelude::*;
 
 use crate::components::diagram::test_api;
-use crate::state::highlight::Highlight;
-use crate::state::intent::{Intent, Selection};
-use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
 /// The zoom exponent per pixel of wheel movement.
@@ -106,7 +105,7 @@ impl Component for SpaceTime {
             Msg::PointerDown(event) => self.on_pointer_down(spacetime, &event),
             Msg::PointerMove(event) => self.on_pointer_move(spacetime, &event),
             Msg::PointerUp(event) => {
-                if let Gesture::Tap(at, is_touch) = self.gestures.on_up(&event) {
+                if let Gesture::Tap(at, is_touch) = gesture::on_up(&mut self.gestures, &event) {
                     emit_all(ctx, spacetime.on_tap(at, is_touch));
                 }
             }
@@ -297,12 +296,12 @@ impl SpaceTime {
     fn on_pointer_down(&mut self, spacetime: &SpacetimeCanvas, event: &PointerEvent) {
         let Some(surface) = self.surface.cast::<Element>() else { return };
         spacetime.start_cut_drag(canvas_position(event, &surface));
-        self.gestures.on_down(event, &surface);
+        gesture::on_down(&mut self.gestures, event, &surface);
     }
 
     fn on_pointer_move(&mut self, spacetime: &SpacetimeCanvas, event: &PointerEvent) {
         let Some(surface) = self.surface.cast::<Element>() else { return };
-        match self.gestures.on_move(event, &surface) {
+        match gesture::on_move(&mut self.gestures, event, &surface) {
             Gesture::Nothing | Gesture::Tap(..) => {}
             Gesture::Hover(at) => spacetime.hover(Some(at)),
             Gesture::Pan(_) if spacetime.drag_cut(canvas_position(event, &surface).x) => {}

@@ -1,5 +1,8 @@
 //! The comparison run's timeline row: its message density on the main run's scale, and the divergence point.
 
+use faultscope_controller::view::timeline::marks;
+use faultscope_controller::view::timeline::marks::COLUMN_WIDTH_PX;
+use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
@@ -7,8 +10,6 @@ use faultscope_framework::run::session::Session;
 use yew::prelude::*;
 
 use super::margins;
-use super::marks::{self, COLUMN_WIDTH_PX};
-use crate::components::timeline::scale::Scale;
 use crate::strings;
 
 /// Height of the row, in pixels.

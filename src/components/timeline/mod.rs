@@ -4,28 +4,29 @@
 //! it. [`Playhead`] moves the playhead outside Yew.
 
 mod comparison;
-mod marks;
 mod playhead;
-mod scale;
 
 use std::rc::Rc;
 
 pub(crate) use comparison::comparison_row;
+use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::timeline::marks;
+use faultscope_controller::view::timeline::marks::{
+    BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark,
+};
+use faultscope_controller::view::timeline::scale::{Scale, format_tick};
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::{BranchId, Session};
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
-use marks::{BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark};
 pub(crate) use playhead::Playhead;
-use scale::Scale;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
 use crate::components::spacetime::{DragHandle, SpacetimeCanvas};
-use crate::state::intent::{BranchIntent, Intent};
-use crate::state::session_handle::SessionHandle;
 use crate::strings;
 
 /// The left and right margins, which align the bar with the lanes below.
@@ -317,18 +318,6 @@ fn render_ticks(scale: &Scale, layout: Layout) -> Html {
     html! { <g class="ticks">{ for scale.ticks(TICK_SPACING_PX).into_iter().map(tick) }</g> }
 }
 
-/// Formats a tick's time, using one unit for the whole scale.
-fn format_tick(at_us: u64, scale: &Scale) -> String {
-    if scale.span_us >= 10_000_000 {
-        let (whole, rest) = (format_thousands(at_us / 1_000_000), at_us / 100_000 % 10);
-        return if rest == 0 { format!("{whole} s") } else { format!("{whole}.{rest} s") };
-    }
-    match (at_us / 1_000, at_us % 1_000) {
-        (whole, 0) => format!("{} ms", format_thousands(whole)),
-        (whole, rest) => format!("{} ms", format!("{whole}.{rest:03}").trim_end_matches('0')),
-    }
-}
-
 fn render_bar(session: &Session, scale: &Scale, layout: Layout, marks: &[TimelineMark]) -> Html {
     let end = scale.x(session.end_us());
     html! {
@@ -386,19 +375,4 @@ fn px(length: f64) -> String {
 
 fn css_var(color: ColorToken) -> String {
     format!("var({})", css_variable(color))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn tick_labels_share_a_unit() {
-        let short = Scale::new(9_000, 0.0, 900.0);
-        let long = Scale::new(60_000_000, 0.0, 900.0);
-        assert_eq!(format_tick(2_500, &short), "2.5 ms");
-        assert_eq!(format_tick(2_000, &short), "2 ms");
-        assert_eq!(format_tick(2_500_000, &long), "2.5 s");
-        assert_eq!(format_tick(0, &long), "0 s");
-    }
 }

@@ -3,12 +3,11 @@
 
 use std::cell::{Cell, RefCell};
 
+use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::units::{format_thousands, format_time_parts};
 use faultscope_framework::run::session::Session;
 use web_sys::{Element, Node};
 use yew::NodeRef;
-
-use super::scale::Scale;
 
 /// References to the elements that track the cursor.
 #[derive(Default)]

@@ -1,16 +1,17 @@
 //! The lab catalogue: a card for each lab, ordered by family.
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::LabFamily;
+use faultscope_controller::intent::ThemeChoice;
+use faultscope_controller::view::home::cards::group_by_family;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LabSummary;
 use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
-use crate::components::icons::{Icon, icon};
-use crate::components::lab_link::{Destination, lab_link};
-use crate::state::intent::ThemeChoice;
+use crate::components::icons::icon;
+use crate::components::lab_link::lab_link;
 use crate::state::progress;
 use crate::strings;
 
@@ -19,19 +20,6 @@ pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeCh
     let families = group_by_family(labs);
     let labs = families.iter().flat_map(|(_, labs)| labs.iter().enumerate());
     labs.map(|(position, lab)| lab_cell(lab, position == 0, lang, theme)).collect()
-}
-
-/// Groups labs by family, in family order, omitting empty families.
-fn group_by_family(labs: &[&'static LabSummary]) -> Vec<(LabFamily, Vec<&'static LabSummary>)> {
-    let mut families: Vec<(LabFamily, Vec<&'static LabSummary>)> = Vec::new();
-    for lab in labs {
-        match families.iter_mut().find(|(family, _)| *family == lab.family) {
-            Some((_, labs)) => labs.push(lab),
-            None => families.push((lab.family, vec![lab])),
-        }
-    }
-    sort_by_key(&mut families, |(family, _)| *family);
-    families
 }
 
 /// Renders a card under its family's name. Only a family's first card marks the name as a heading and shows the
@@ -59,7 +47,7 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
         1 => strings::ONE_VARIANT.get(lang).to_owned(),
         count => strings::VARIANT_COUNT.fill(lang, &[("count", &count.to_string())]),
     };
-    let completed = progress::completed_count(lab);
+    let completed = progress::completed_lessons().count(lab);
     let completion = [("done", completed.to_string()), ("count", lab.lesson_count.to_string())];
     let completion =
         strings::LESSONS_DONE.fill(lang, &completion.each_ref().map(|(name, text)| (*name, text.as_str())));
@@ -73,28 +61,4 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
         </>
     };
     lab_link(lab, Destination::Opening, "lab-card", content)
-}
-
-#[cfg(test)]
-mod tests {
-    use faultscope_labs::{LAB_SUMMARIES, LABS};
-
-    use super::*;
-
-    #[test]
-    fn every_lab_is_in_exactly_one_family() {
-        let groups = group_by_family(&LAB_SUMMARIES.iter().collect::<Vec<_>>());
-        assert_eq!(groups.iter().map(|(_, labs)| labs.len()).sum::<usize>(), LABS.len());
-        assert!(groups.windows(2).all(|pair| pair[0].0 < pair[1].0));
-    }
-
-    #[test]
-    fn card_and_preview_specs_open() {
-        for (lab, card) in LABS.iter().zip(LAB_SUMMARIES) {
-            assert_eq!((card.id, card.default_variant), (lab.id, lab.variants[0].info().id));
-            for text in [lab.opening, card.preview] {
-                assert!(faultscope_labs::open(text).is_ok(), "{text}");
-            }
-        }
-    }
 }

@@ -1,13 +1,14 @@
 //! The featured runs at the top of the home page. Each plays a real run and links to its lab's first lesson.
 
+use faultscope_controller::intent::ThemeChoice;
+use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun, lab_summary};
+use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
-use crate::components::lab_link::{Destination, lab_link};
-use crate::site_content::{FEATURED_RUNS, FeaturedRun, lab_summary};
-use crate::state::intent::ThemeChoice;
+use crate::components::lab_link::lab_link;
 use crate::strings;
 
 /// Renders the featured runs with the same markup as the app shell.

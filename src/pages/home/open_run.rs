@@ -1,14 +1,15 @@
 //! The home page's form for importing a run from a URL, a run spec or a file.
 
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::Lang;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::components::icons::{Icon, icon};
-use crate::lazy::{self, ImportFailure, ImportSource};
-use crate::state::intent::Intent;
-use crate::strings;
+use crate::components::icons::icon;
+use crate::lazy::{ImportFailure, ImportSource};
+use crate::{lazy, strings};
 
 /// Properties of [`OpenRun`].
 #[derive(Clone, PartialEq, Properties)]

@@ -7,6 +7,10 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::{Selection, ThemeChoice};
+use faultscope_controller::speed::FrameClock;
+use faultscope_controller::view::home::preview::is_centered;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
@@ -19,12 +23,9 @@ use yew::prelude::*;
 
 use crate::components::diagram::{DiagramCanvas, PaintOptions};
 use crate::platform::host;
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::{Selection, ThemeChoice};
 use crate::state::preferences::{
     DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY, media_matches, media_query, resolve_theme,
 };
-use crate::state::speed::FrameClock;
 
 /// The virtual time covered by one loop of a lab card's preview.
 const CARD_SPAN_US: u64 = 900_000;
@@ -296,22 +297,4 @@ fn is_in_view(element: &Element) -> bool {
 fn should_animate(element: &Element) -> bool {
     !media_matches(REDUCED_MOTION_QUERY)
         && (media_matches(HOVER_QUERY) || vertical_bounds(element).is_some_and(is_centered))
-}
-
-/// Returns whether this preview is closer to the middle of the window than its neighbours in a list.
-fn is_centered((top, bottom, height): (f64, f64, f64)) -> bool {
-    let middle = f64::midpoint(top, bottom);
-    (middle - height / 2.0).abs() <= bottom - top
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_middle_preview_is_centered() {
-        assert!(is_centered((350.0, 434.0, 800.0)));
-        assert!(!is_centered((20.0, 104.0, 800.0)));
-        assert!(!is_centered((700.0, 784.0, 800.0)));
-    }
 }

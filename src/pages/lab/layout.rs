@@ -1,6 +1,15 @@
 //! The lab page's markup: a grid on desktops and tablets, and tabs on phones. The style sheet does the
 //! positioning.
 
+use faultscope_controller::Input;
+use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_controller::highlight::ResolvedHighlight;
+use faultscope_controller::intent::{Intent, Overlay, Selection, Tab, Tool};
+use faultscope_controller::lesson::LessonState;
+use faultscope_controller::notice::Notice;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panes::Pane;
+use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::session::Session;
@@ -11,24 +20,17 @@ use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
 use crate::components::direct_controls::DirectControls;
-use crate::components::icons::{Icon, icon};
-use crate::components::notice::Notice;
-use crate::components::panels::{
-    ComparisonSummary, LessonOrigin, LessonProps, PanelProps, fault_bar, legend_sheet,
-};
+use crate::components::icons::icon;
+use crate::components::panels::{LessonProps, PanelProps, fault_bar, legend_sheet};
 use crate::components::playback_controls::{
     PlaybackControlsProps, playback_bar_row, playback_controls, time_panel,
 };
 use crate::components::spacetime::SpaceTimeProps;
-use crate::components::split_panes::{Pane, splitter};
+use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
 use crate::components::top_bar::{TopBarProps, top_bar};
-use crate::components::view_switch;
+use crate::components::{notice, view_switch};
 use crate::platform::{focus, host};
-use crate::state::highlight::ResolvedHighlight;
-use crate::state::intent::{Intent, Overlay, Selection, Tab};
-use crate::state::lesson::LessonState;
-use crate::state::view_mode::ViewMode;
 use crate::strings;
 
 const TABS: [(Tab, LocalizedText); 5] = [
@@ -42,45 +44,40 @@ const TABS: [(Tab, LocalizedText); 5] = [
 impl LabPage {
     /// Renders the whole page.
     pub(super) fn view_page(&self, ctx: &Context<Self>) -> Html {
-        let on_intent = ctx.link().callback(Msg::Intent);
+        let on_intent = ctx.link().callback(|intent| Msg::Input(Input::Intent(intent)));
         let (lang, theme) = (ctx.props().lang, ctx.props().theme);
-        let session = self.handle.read();
-        let summary = self.comparison.borrow_mut().as_mut().map(|comparison| {
-            // The panels must show the same step as the diagrams.
-            comparison.catch_up(&session);
-            comparison.update_divergence(&session);
-            comparison.summary(&session, lang)
-        });
+        let session = self.controller.session().read();
+        let summary = self.controller.comparison().map(|comparison| comparison.summary(&session, lang));
         let is_small = self.screen_class == ScreenClass::Phone;
-        let highlight = ResolvedHighlight::resolve(self.highlight, &session);
-        let is_on_call = self.is_on_call();
+        let highlight = ResolvedHighlight::resolve(self.controller.selection().highlight, &session);
+        let is_on_call = self.controller.is_on_call();
         let classes = classes!(
             "layout",
             is_small.then_some("small"),
             summary.is_some().then_some("comparing"),
             self.is_compact().then_some("compact"),
             is_on_call.then_some("on-call"),
-            self.visible_mode().class()
+            self.controller.visible_mode().class()
         );
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}
                 data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
-                data-playing={self.playback.is_playing().to_string()}>
+                data-playing={self.controller.playback().is_playing().to_string()}>
                 if !host::is_embedded() {
-                    { top_bar(&TopBarProps { handle: self.handle.clone(), lang, theme, view_mode: self.view_mode, on_intent: on_intent.clone() }) }
+                    { top_bar(&TopBarProps { handle: self.controller.session().clone(), lang, theme, view_mode: self.controller.layout().view_mode, on_intent: on_intent.clone() }) }
                 }
                 { ctx.props().error_card.clone() }
-                if let Some(notice) = &self.notice {
-                    { notice.render(lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Dismiss)) }
+                if let Some(notice) = self.controller.notice() {
+                    { notice::render(notice, lang, &on_intent, ctx.link().callback(|_: MouseEvent| Msg::Input(Input::DismissNotice))) }
                 }
-                <main class={classes} data-tab={tab_name(self.visible_tab())}>
+                <main class={classes} data-tab={tab_name(self.controller.visible_tab())}>
                     { self.view_diagram(summary.as_ref(), is_on_call, lang, &on_intent) }
                     if host::is_embedded() {
                         { self.view_embedded(ctx, &on_intent) }
                     } else if let Some(summary) = &summary {
                         { self.view_comparison(summary, lang, &on_intent) }
-                    } else if self.view_mode == ViewMode::Play {
+                    } else if self.controller.layout().view_mode == ViewMode::Play {
                         { self.view_play(lang, &on_intent) }
                     } else if self.screen_class == ScreenClass::Phone {
                         { self.view_phone(ctx, &on_intent) }
@@ -93,35 +90,21 @@ impl LabPage {
                 </main>
                 { self.view_overlay(lang, &on_intent) }
                 <p class="visually-hidden" id="live-region" aria-live="polite">
-                    if !is_on_call { { self.live_region.text() } }{ " " }{ self.notice.as_ref().map(Notice::message) }
+                    if !is_on_call { { self.controller.live_region().text() } }{ " " }{ self.controller.notice().map(Notice::message) }
                 </p>
             </div>
             </ContextProvider<ResolvedHighlight>>
         }
     }
 
-    /// Returns the effective view mode. An on-call exercise hides the panels, which would reveal the fault.
-    fn visible_mode(&self) -> ViewMode {
-        if self.is_on_call() && self.view_mode == ViewMode::Inspect {
-            ViewMode::Learn
-        } else {
-            self.view_mode
-        }
-    }
-
-    /// Returns the panel shown on a phone. Only *Inspect* has tabs.
-    fn visible_tab(&self) -> Tab {
-        if self.visible_mode() == ViewMode::Inspect { self.tab } else { Tab::Lesson }
-    }
-
     /// Returns whether the playback controls and the timeline share one row.
     fn is_compact(&self) -> bool {
-        self.visible_mode() != ViewMode::Inspect && self.comparison.borrow().is_none()
+        self.controller.visible_mode() != ViewMode::Inspect && self.controller.comparison().is_none()
     }
 
     /// Renders the lab's direct controls. A lesson offers them only in its exercises.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
-        let Some(lesson) = self.lesson_state.active() else {
+        let Some(lesson) = self.controller.lesson_state().active() else {
             return html! { <DirectControls key="free" {panel} goal={None} /> };
         };
         let Some((goal, _)) = lesson.goal().filter(|_| !lesson.is_in_transition()) else {
@@ -138,12 +121,12 @@ impl LabPage {
         on_intent: &Callback<Intent>,
     ) -> Html {
         let panel = self.panel_props(lang, on_intent);
-        let session = self.handle.read();
+        let session = self.controller.session().read();
         let label = session.lab().title.get(lang);
         html! {
-            <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.tool.map(tool_name)}>
-                if !is_on_call { { fault_bar(&panel, self.tool) } }
-                <canvas class="diagram-canvas" ref={self.canvas.node.clone()} role="img"
+            <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.controller.selection().tool.map(tool_name)}>
+                if !is_on_call { { fault_bar(&panel, self.controller.selection().tool) } }
+                <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
                     aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                 if is_on_call {
@@ -154,8 +137,8 @@ impl LabPage {
                     { violation_list(&session, lang, on_intent) }
                     { self.view_direct_controls(panel.clone()) }
                     { legend_sheet::open_button(lang, on_intent) }
-                    { view_switch::exit_button(self.view_mode, self.view_before_presentation, lang, on_intent) }
-                    if self.lesson_state.active().is_some() && self.playback.is_fast_forwarding() {
+                    { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
+                    if self.controller.lesson_state().active().is_some() && self.controller.playback().is_fast_forwarding() {
                         <p class="fast-forward">{ icon(Icon::Play) }{ icon(Icon::Play) }{ strings::FAST_FORWARD.get(lang) }</p>
                     }
                     { accessible_list(&panel) }
@@ -166,12 +149,13 @@ impl LabPage {
 
     /// Renders the selection's popover, unless the screen is small or another overlay is open.
     fn view_popover(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        if self.screen_class == ScreenClass::Phone || self.selection == Selection::Nothing {
+        if self.screen_class == ScreenClass::Phone || self.controller.selection().item == Selection::Nothing {
             return Html::default();
         }
-        let (panel, node) = (self.panel_props(lang, on_intent), self.canvas.popover.node.clone());
-        match self.overlay {
-            None if !self.shows_popover => Html::default(),
+        let (panel, node) =
+            (self.panel_props(lang, on_intent), self.diagrams.main.canvas.popover.node.clone());
+        match self.controller.layout().overlay {
+            None if !self.controller.selection().shows_popover => Html::default(),
             None => html! { <LazyPanel view={LazyView::Popover(panel, node)} /> },
             // When opened by keyboard it is a sheet, which takes the focus and restores it on closing.
             Some(Overlay::Actions) => html! {
@@ -183,8 +167,7 @@ impl LabPage {
 
     /// Renders the comparison diagram and the labels of both runs.
     fn view_comparison_diagram(&self, summary: Option<&ComparisonSummary>, label: &str, lang: Lang) -> Html {
-        let comparison = self.comparison.borrow();
-        let (Some(summary), Some(comparison)) = (summary, comparison.as_ref()) else {
+        let (Some(summary), Some(comparison)) = (summary, &self.diagrams.comparison) else {
             return Html::default();
         };
         let label = strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
@@ -198,16 +181,15 @@ impl LabPage {
 
     /// Renders the panels and controls of comparison mode.
     fn view_comparison(&self, summary: &ComparisonSummary, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        let comparison = self.comparison.borrow();
-        let Some(comparison) = comparison.as_ref() else { return Html::default() };
-        let (main, other) = (self.handle.read(), comparison.handle.read());
+        let Some(comparison) = self.controller.comparison() else { return Html::default() };
+        let (main, other) = (self.controller.session().read(), comparison.handle.read());
         let row = comparison_row(
             &main,
             &other,
             &summary.names[1],
             summary.last_shared_step,
             self.screen_class,
-            self.timeline_width,
+            self.timeline.width_px,
             lang,
         );
         let costs =
@@ -237,7 +219,7 @@ impl LabPage {
             (self.playback_props(lang, on_intent), self.view_timeline(lang, on_intent));
         html! {
             <>
-                <p class="status-line">{ self.live_region.status(&self.handle.read(), lang) }</p>
+                <p class="status-line">{ self.controller.live_region().status(&self.controller.session().read(), lang) }</p>
                 if self.screen_class == ScreenClass::Phone {
                     <div class="playback-bar">{ timeline }{ playback_bar_row(&controls) }</div>
                 } else {
@@ -273,7 +255,7 @@ impl LabPage {
                 <div class="tabs" role="tablist" aria-label={strings::TABS.get(lang)} onkeydown={self.tab_key_handler(on_intent)}>
                     { for TABS.iter().map(|&(tab, title)| self.tab_button(tab, title.get(lang), on_intent)) }
                 </div>
-                <div class="panel" role="tabpanel" id="panel" aria-labelledby={format!("tab-{}", tab_name(self.tab))}>
+                <div class="panel" role="tabpanel" id="panel" aria-labelledby={format!("tab-{}", tab_name(self.controller.layout().tab))}>
                     { self.view_tab_panel(ctx, on_intent) }
                 </div>
                 <div class="playback-bar">
@@ -286,21 +268,21 @@ impl LabPage {
 
     pub(super) fn view_timeline(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
         let props = TimelineProps {
-            handle: self.handle.clone(),
+            handle: self.controller.session().clone(),
             lang,
             // The phone's timeline is only a bar, which fits beside the playback controls.
             class: if self.is_compact() { ScreenClass::Phone } else { self.screen_class },
-            width: self.timeline_width,
-            playhead: self.playhead.clone(),
-            spacetime: self.spacetime.clone(),
-            is_standalone: self.comparison.borrow().is_some(),
+            width: self.timeline.width_px,
+            playhead: self.timeline.playhead.clone(),
+            spacetime: self.timeline.spacetime.clone(),
+            is_standalone: self.controller.comparison().is_some(),
             on_intent: on_intent.clone(),
         };
-        html! { <div class="timeline-container" ref={self.timeline_ref.clone()}>{ timeline(&props) }</div> }
+        html! { <div class="timeline-container" ref={self.timeline.container.clone()}>{ timeline(&props) }</div> }
     }
 
     fn tab_button(&self, tab: Tab, title: &'static str, on_intent: &Callback<Intent>) -> Html {
-        let is_selected = self.tab == tab;
+        let is_selected = self.controller.layout().tab == tab;
         let onclick = on_intent.reform(move |_: MouseEvent| Intent::Tab(tab));
         html! {
             <button type="button" role="tab" id={format!("tab-{}", tab_name(tab))} aria-controls="panel"
@@ -311,7 +293,8 @@ impl LabPage {
     /// Returns the key handler that moves the selection and focus between tabs, wrapping around.
     fn tab_key_handler(&self, on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
         let on_intent = on_intent.clone();
-        let current = TABS.iter().position(|(tab, _)| *tab == self.tab).unwrap_or_default();
+        let current =
+            TABS.iter().position(|(tab, _)| *tab == self.controller.layout().tab).unwrap_or_default();
         Callback::from(move |event: KeyboardEvent| {
             let index = match event.key().as_str() {
                 "ArrowLeft" => current + TABS.len() - 1,
@@ -329,38 +312,47 @@ impl LabPage {
 
     fn view_spacetime(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let view = LazyView::SpaceTime(SpaceTimeProps {
-            handle: self.handle.clone(),
+            handle: self.controller.session().clone(),
             lang: ctx.props().lang,
             theme: ctx.props().resolved_theme,
-            width: self.timeline_width,
-            is_playing: self.playback.is_playing(),
-            selection: self.selection,
-            highlight: self.highlight,
-            spacetime: self.spacetime.clone(),
+            width: self.timeline.width_px,
+            is_playing: self.controller.playback().is_playing(),
+            selection: self.controller.selection().item,
+            highlight: self.controller.selection().highlight,
+            spacetime: self.timeline.spacetime.clone(),
             on_intent: on_intent.clone(),
         });
         html! { <LazyPanel {view} /> }
     }
 
     pub(super) fn playback_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PlaybackControlsProps {
-        let (is_playing, playhead) = (self.playback.is_playing(), self.playhead.clone());
-        PlaybackControlsProps { lang, is_playing, speed: self.speed, playhead, on_intent: on_intent.clone() }
+        let (is_playing, playhead) =
+            (self.controller.playback().is_playing(), self.timeline.playhead.clone());
+        PlaybackControlsProps {
+            lang,
+            is_playing,
+            speed: self.controller.speed(),
+            playhead,
+            on_intent: on_intent.clone(),
+        }
     }
 
     pub(super) fn panel_props(&self, lang: Lang, on_intent: &Callback<Intent>) -> PanelProps {
         PanelProps {
-            handle: self.handle.clone(),
+            handle: self.controller.session().clone(),
             lang,
-            selection: self.selection,
+            selection: self.controller.selection().item,
             on_intent: on_intent.clone(),
         }
     }
 
     pub(super) fn view_lesson(&self, panel: PanelProps) -> Html {
-        let view = if self.is_recording && self.lesson_state == LessonState::About {
+        let view = if self.controller.layout().is_recording
+            && *self.controller.lesson_state() == LessonState::About
+        {
             LazyView::Recorder(panel)
-        } else if self.lesson_state == LessonState::About
-            && self.handle.read().variant().coding_task().is_some()
+        } else if *self.controller.lesson_state() == LessonState::About
+            && self.controller.session().read().variant().coding_task().is_some()
         {
             LazyView::Editor(panel)
         } else {
@@ -370,18 +362,14 @@ impl LabPage {
     }
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
-        let origin = match (&self.recorded_run, &self.user_lesson) {
-            (Some(_), _) => LessonOrigin::Recorder,
-            (None, Some(_)) => LessonOrigin::User,
-            (None, None) => LessonOrigin::BuiltIn,
-        };
-        LessonProps { panel, lesson_state: self.lesson_state.clone(), origin }
+        let origin = self.controller.lesson_origin();
+        LessonProps { panel, lesson_state: self.controller.lesson_state().clone(), origin }
     }
 
     fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {
         let lang = ctx.props().lang;
         let panel = self.panel_props(lang, on_intent);
-        match self.visible_tab() {
+        match self.controller.visible_tab() {
             Tab::Lesson => html! { <div class="lesson-pane">{ self.view_lesson(panel) }</div> },
             Tab::Timeline => html! {
                 <>
@@ -394,7 +382,7 @@ impl LabPage {
     }
 
     fn view_overlay(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-        match self.overlay {
+        match self.controller.layout().overlay {
             None => Html::default(),
             Some(Overlay::Actions) if self.screen_class != ScreenClass::Phone => Html::default(),
             Some(Overlay::Share) => {
@@ -435,8 +423,7 @@ fn tab_name(tab: Tab) -> &'static str {
 }
 
 /// Returns a tool's name in the style sheet.
-fn tool_name(tool: crate::state::intent::Tool) -> &'static str {
-    use crate::state::intent::Tool;
+fn tool_name(tool: Tool) -> &'static str {
     match tool {
         Tool::Cut => "cut",
         Tool::Crash => "crash",

@@ -2,6 +2,10 @@
 
 use std::cell::Cell;
 
+use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_controller::intent::{Intent, Overlay, Tab};
+use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::panes::Pane;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_bindgen_futures::spawn_local;
@@ -11,17 +15,15 @@ use yew::prelude::*;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
-    BranchSheet, CompareSheet, ComparisonSummary, ConsolePanel, EventLog, ExperimentSheet, FaultSheet,
-    Inspector, LegendSheet, LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder,
-    Rules, RunUntilSheet, SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel,
-    VariantsSheet, Verdicts, cost_table, selection_popover, selection_sheet,
+    BranchSheet, CompareSheet, ConsolePanel, EventLog, ExperimentSheet, FaultSheet, Inspector, LegendSheet,
+    LessonPanel, LessonProps, LogTablePanel, MetricsPanel, PanelProps, Recorder, Rules, RunUntilSheet,
+    SearchSheet, SettingsSheet, ShareSheet, ShortcutsSheet, StatisticsPanel, VariantsSheet, Verdicts,
+    cost_table, selection_popover, selection_sheet,
 };
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
-use crate::components::split_panes::{Pane, splitter};
+use crate::components::split_panes::splitter;
 use crate::platform::host;
-use crate::state::intent::{Intent, Overlay, Tab};
-use crate::state::session_handle::SessionHandle;
 
 /// A lazily loaded view, with its properties.
 #[derive(Clone, PartialEq)]

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultscope_controller::Input;
 use faultscope_framework::lab::appearance::ScreenClass;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Array;
@@ -50,7 +51,8 @@ impl WindowListeners {
         let mut listeners = Vec::new();
         for query in [PHONE_QUERY, TABLET_QUERY, SHORT_QUERY, REDUCED_MOTION_QUERY, CRAMPED_QUERY] {
             // Panes that collapse automatically need a re-render.
-            let msg = if query == CRAMPED_QUERY { || Msg::RefreshPanels } else { || Msg::Resized };
+            let msg =
+                if query == CRAMPED_QUERY { || Msg::Input(Input::RefreshPanels) } else { || Msg::Resized };
             if let Ok(Some(query)) = window.match_media(query) {
                 let link = link.clone();
                 listeners.push(EventListener::new(&query, "change", move |_| link.send_message(msg())));
@@ -59,7 +61,7 @@ impl WindowListeners {
         listeners.push(key_listener(&window, link.clone()));
         let visibility_link = link.clone();
         listeners.push(EventListener::new(&document, "visibilitychange", move |_| {
-            visibility_link.send_message(Msg::VisibilityChanged);
+            visibility_link.send_message(Msg::Input(Input::VisibilityChanged));
         }));
         if let Some(element) = canvas.node.cast::<Element>() {
             // A restored canvas context is blank.
@@ -96,7 +98,7 @@ fn key_listener(window: &Window, link: Scope<LabPage>) -> EventListener {
         let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
         if let Some(shortcut) = shortcuts::from_event(event) {
             event.prevent_default();
-            link.send_message(Msg::Shortcut(shortcut));
+            link.send_message(Msg::Input(Input::Shortcut(shortcut)));
         }
     })
 }

@@ -1,4 +1,5 @@
-//! Checks that each crate depends only on the workspace crates below it.
+//! Checks that each crate depends only on the workspace crates below it, and that the controller needs no
+//! browser.
 
 use super::Finding;
 use super::tree::SourceTree;
@@ -45,8 +46,23 @@ const RULES: &[CrateRule] = &[
         ],
     },
     CrateRule {
+        folder: "crates/controller/",
+        allowed: &["core", "framework", "i18n", "labs", "scene", "search", "sim"],
+    },
+    CrateRule {
         folder: "",
-        allowed: &["core", "framework", "history", "history-view", "i18n", "labs", "scene", "search", "sim"],
+        allowed: &[
+            "controller",
+            "core",
+            "framework",
+            "history",
+            "history-view",
+            "i18n",
+            "labs",
+            "scene",
+            "search",
+            "sim",
+        ],
     },
     CrateRule {
         folder: "tests/browser/",
@@ -58,6 +74,11 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "xtask/split/", allowed: &[] },
     CrateRule { folder: "xtask/", allowed: &["devserver", "i18n", "npm"] },
 ];
+
+/// The crate that holds the page's logic, and must build and run without a browser.
+const CONTROLLER_DIR: &str = "crates/controller/";
+/// The prefixes of the names of packages that need a browser.
+const BROWSER_PACKAGES: [&str; 5] = ["yew", "web-sys", "js-sys", "gloo", "wasm-bindgen"];
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
@@ -87,6 +108,11 @@ fn check_manifest(tree: &SourceTree, rule: &CrateRule) -> Vec<Finding> {
         let line = line.replace('_', "-");
         for name in workspace_packages(&line).filter(|name| in_dependencies && !rule.allows(name)) {
             findings.push(Finding::new(&path, index + 1, rule.violation_message(name)));
+        }
+        if in_dependencies && rule.folder == CONTROLLER_DIR && words(&line).any(needs_browser) {
+            let message =
+                "the controller may not depend on the browser: return an effect for the page to perform";
+            findings.push(Finding::new(&path, index + 1, message));
         }
     }
     findings
@@ -135,8 +161,15 @@ fn is_dependency_section(line: &str) -> bool {
 
 /// Returns the workspace packages that a line mentions, as keys or as renamed dependencies.
 fn workspace_packages(line: &str) -> impl Iterator<Item = &str> {
+    words(line).filter_map(|word| word.strip_prefix("faultscope-"))
+}
+
+fn words(line: &str) -> impl Iterator<Item = &str> {
     line.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '-')
-        .filter_map(|word| word.strip_prefix("faultscope-"))
+}
+
+fn needs_browser(package: &str) -> bool {
+    BROWSER_PACKAGES.iter().any(|prefix| package.starts_with(prefix))
 }
 
 #[cfg(test)]
@@ -186,6 +219,22 @@ mod tests {
         assert_eq!(locations(&[("crates/labs/src/a.rs", text)]), []);
         assert_eq!(locations(&[("src/a.rs", text)]), [("src/a.rs".to_owned(), 2)]);
         assert_eq!(locations(&[("tests/browser/a.rs", "faultscope_protocol::x")]).len(), 1);
+    }
+
+    #[test]
+    fn controller_may_not_depend_on_the_browser() {
+        for line in [
+            "yew = \"1\"",
+            "web_sys = \"1\"",
+            "js-sys = \"1\"",
+            "gloo-timers = \"1\"",
+            "w = { package = \"wasm-bindgen\" }",
+        ] {
+            let manifest = format!("[dependencies]\n{line}");
+            assert_eq!(locations(&[("crates/controller/Cargo.toml", &manifest)]).len(), 1, "{line}");
+            assert_eq!(locations(&[("Cargo.toml", &manifest)]), [], "{line}");
+        }
+        assert_eq!(locations(&[("crates/controller/Cargo.toml", "[dependencies]\nserde = \"1\"")]), []);
     }
 
     #[test]

@@ -59,6 +59,11 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     cycles_larger_than(MAX_CYCLE_FILES, &graph).into_iter().filter_map(report).collect()
 }
 
+/// Returns every path that the tokens mention, with `use` lists expanded.
+pub(super) fn paths_in(tokens: &[Token]) -> Vec<Path<'_>> {
+    Module::parse("", tokens).paths
+}
+
 /// Returns the strongly connected components that have more than `limit` nodes.
 pub(super) fn cycles_larger_than<T: Copy + Ord>(limit: usize, graph: &Graph<T>) -> BTreeSet<BTreeSet<T>> {
     let mut reachable = Graph::new();

@@ -9,6 +9,7 @@ mod forbidden;
 mod labs;
 mod layers;
 mod module_docs;
+mod page;
 mod protocol_names;
 mod purity;
 mod tokens;
@@ -60,6 +61,7 @@ fn stale_paths(tree: &SourceTree) -> Vec<Finding> {
         crate_deps::configured_paths(),
         labs::configured_paths(),
         layers::configured_paths(),
+        page::configured_paths(),
         protocol_names::configured_paths(),
         purity::configured_paths(),
     ];
@@ -82,6 +84,7 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         module_docs::check,
         purity::check,
         layers::check,
+        page::check,
         translations::check,
         cycles::check,
         vocabulary::check,

@@ -6,7 +6,7 @@ use super::tokens::{Token, split_words, starts_with_pattern};
 use super::tree::SourceTree;
 
 /// Directories whose code must work with any lab.
-const GENERIC_DIRS: [&str; 3] = ["crates/sim/src/", "src/", "crates/cli/src/"];
+const GENERIC_DIRS: [&str; 4] = ["crates/sim/src/", "crates/controller/src/", "src/", "crates/cli/src/"];
 
 /// Lab names that are also common programming terms. They are flagged only in module paths (`ring::`,
 /// `use labs::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or

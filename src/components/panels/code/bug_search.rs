@@ -1,14 +1,15 @@
 //! *Find a bug*: checks a program at each fault level in the worker, until a run violates a property.
 
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::fault_level::{DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
 use yew::prelude::*;
 
-use crate::components::icons::{Icon, icon};
+use crate::components::icons::icon;
 use crate::strings;
-use crate::worker::request::Request;
 
 /// A search in progress, or its result.
 pub(super) struct BugSearch {

@@ -1,0 +1,205 @@
+//! The second run of a comparison. It has the main run's seed and actions, differs in one respect, and
+//! follows the main cursor.
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, ScheduledAction};
+
+use crate::reopen::ReopenedRun;
+use crate::session_handle::SessionHandle;
+use crate::{reopen, strings};
+
+/// The maximum number of new steps simulated per frame.
+const MAX_STEPS_PER_FRAME: u64 = 4_000;
+
+/// A run displayed beside the main one.
+pub struct ComparisonRun {
+    /// The second run.
+    pub handle: SessionHandle,
+    versus: ComparisonSpec,
+    /// The main run's actions when this run was last opened.
+    actions: Vec<ScheduledAction>,
+    /// The parts of the main run's spec that do not apply to this run.
+    omitted: Vec<String>,
+    /// For a `ComparisonSpec::Run`, whether each mirrored edit was accepted. Needed for undo.
+    accepted: Vec<bool>,
+    last_shared_step: Option<u64>,
+    /// Whether this run has yet to reach the main cursor.
+    pub(crate) is_behind: bool,
+    /// The lengths of both runs at the last divergence check.
+    checked_lengths: (u64, u64),
+}
+
+impl ComparisonRun {
+    /// Opens the run that `versus` derives from the main run.
+    pub(crate) fn open(main: &Session, versus: ComparisonSpec) -> Result<Self, OpenError> {
+        let ReopenedRun { session, omitted } = open_counterpart(main, &versus)?;
+        let mut comparison = Self {
+            handle: SessionHandle::new(session),
+            versus,
+            actions: main.run().actions().to_vec(),
+            omitted,
+            accepted: Vec::new(),
+            last_shared_step: None,
+            is_behind: false,
+            checked_lengths: (0, 0),
+        };
+        comparison.update_divergence(main);
+        Ok(comparison)
+    }
+
+    /// Returns the comparison as recorded in the main run's URL.
+    pub(crate) fn versus(&self) -> ComparisonSpec {
+        match &self.versus {
+            ComparisonSpec::Run(_) => ComparisonSpec::Run(Box::new(self.handle.read().spec_without_cursor())),
+            other => other.clone(),
+        }
+    }
+
+    /// Mirrors actions of the main run, returning an error if they do not apply. Does nothing when comparing
+    /// variants or settings, since `catch_up` then copies all actions.
+    pub(crate) fn mirror_actions(&mut self, actions: &[Action]) -> Result<(), OpenError> {
+        if !matches!(self.versus, ComparisonSpec::Run(_)) {
+            return Ok(());
+        }
+        let result = self.handle.write(|session| session.apply_actions(actions));
+        self.accepted.push(result.is_ok());
+        self.clear_divergence();
+        result
+    }
+
+    /// Mirrors an undo of the main run.
+    pub(crate) fn undo(&mut self) {
+        if self.accepted.pop() == Some(true) {
+            self.handle.write(Session::undo);
+            self.clear_divergence();
+        }
+    }
+
+    /// Follows the main run's cursor. If `finds_divergence`, also brings the divergence up to date.
+    pub(crate) fn follow(&mut self, main: &Session, finds_divergence: bool) {
+        self.catch_up(main);
+        if finds_divergence {
+            // The matching step depends on where the runs diverge.
+            self.update_divergence(main);
+            self.catch_up(main);
+        }
+    }
+
+    /// Simulates up to the main run's cursor, within the per-frame budget.
+    fn catch_up(&mut self, main: &Session) {
+        self.sync_actions(main);
+        let last_shared_step = self.last_shared_step;
+        self.is_behind = self.handle.write(|comparison| {
+            let target_us = main.end_us().max(main.now_us());
+            let budget =
+                MAX_STEPS_PER_FRAME.saturating_sub(comparison.play_ahead(target_us, MAX_STEPS_PER_FRAME));
+            comparison.follow(main, last_shared_step, budget);
+            comparison.now_us() != main.now_us()
+        });
+    }
+
+    fn sync_actions(&mut self, main: &Session) {
+        if matches!(self.versus, ComparisonSpec::Run(_)) || self.actions == main.run().actions() {
+            return;
+        }
+        self.actions = main.run().actions().to_vec();
+        // Reopening should succeed as before: actions that do not apply are omitted and reported.
+        if let Ok(ReopenedRun { session, omitted }) = open_counterpart(main, &self.versus) {
+            self.handle.write(|comparison| *comparison = session);
+            self.omitted = omitted;
+            self.clear_divergence();
+        }
+    }
+
+    fn clear_divergence(&mut self) {
+        (self.last_shared_step, self.checked_lengths) = (None, (0, 0));
+    }
+
+    /// Looks for the step at which the runs diverge, if either has grown since the last check.
+    fn update_divergence(&mut self, main: &Session) {
+        let comparison = self.handle.read();
+        let lengths = (main.len(), comparison.len());
+        if self.last_shared_step.is_none() && self.checked_lengths != lengths {
+            self.last_shared_step = main.divergence_step(&comparison);
+            self.checked_lengths = lengths;
+        }
+    }
+
+    /// Returns the labels, divergence point and omissions to display.
+    pub fn summary(&self, main: &Session, lang: Lang) -> ComparisonSummary {
+        let comparison = self.handle.read();
+        let title = |session: &Session| session.variant().info().title.get(lang).to_owned();
+        let names = match &self.versus {
+            ComparisonSpec::Variant(_) => [title(main), title(&comparison)],
+            ComparisonSpec::Setting(key, _) => {
+                [main, &comparison].map(|session| setting_label(session, key, lang))
+            }
+            ComparisonSpec::Run(_) => [branch_label(main, main, lang), branch_label(main, &comparison, lang)],
+        };
+        let note = match &self.versus {
+            ComparisonSpec::Run(_) if main.seed() != comparison.seed() => None,
+            ComparisonSpec::Run(_) => Some(strings::SAME_SEED),
+            _ => Some(strings::SAME_FAULTS),
+        };
+        ComparisonSummary {
+            names,
+            note,
+            last_shared_step: self.last_shared_step,
+            omitted: self.omitted.clone(),
+        }
+    }
+}
+
+fn open_counterpart(main: &Session, versus: &ComparisonSpec) -> Result<ReopenedRun, OpenError> {
+    match versus {
+        ComparisonSpec::Variant(id) => reopen::with_variant(main, id),
+        ComparisonSpec::Setting(key, value) => reopen::with_setting(main, key, value),
+        ComparisonSpec::Run(spec) => {
+            Ok(ReopenedRun { session: faultscope_labs::open_spec(spec)?, omitted: Vec::new() })
+        }
+    }
+}
+
+/// Formats a setting and its value, such as `Servers 5`.
+fn setting_label(session: &Session, key: &str, lang: Lang) -> String {
+    let found = session.schema().iter().find(|setting| setting.key == key);
+    let title = found.map_or(key, |setting| setting.title.get(lang));
+    let value = session.settings().get(key).map(|value| value.to_string()).unwrap_or_default();
+    format!("{title} {value}")
+}
+
+/// Returns the title of the branch with this run's actions, or else of its variant.
+fn branch_label(main: &Session, session: &Session, lang: Lang) -> String {
+    let actions = session.run().actions();
+    let has_same_actions = |id| main.branch_spec(id).is_some_and(|spec| spec.actions == actions);
+    let found = main.branches().into_iter().find(|branch| has_same_actions(branch.id));
+    found.map_or_else(|| session.variant().info().title.get(lang).to_owned(), |branch| branch.title(lang))
+}
+
+/// Display data for two compared runs.
+#[derive(Clone, PartialEq)]
+pub struct ComparisonSummary {
+    /// The labels that distinguish the runs.
+    pub names: [String; 2],
+    /// A note on what the runs have in common.
+    pub note: Option<LocalizedText>,
+    /// The last common step, or `None` if the runs have not diverged.
+    pub last_shared_step: Option<u64>,
+    /// The parts of the first run's spec that do not apply to the second.
+    pub omitted: Vec<String>,
+}
+
+impl ComparisonSummary {
+    /// Formats the comparison's heading.
+    pub fn title(&self, lang: Lang) -> String {
+        let [first, second] = &self.names;
+        let title = strings::COMPARISON_TITLE.fill(lang, &[("first", first), ("second", second)]);
+        match self.note {
+            None => title,
+            Some(note) => title + strings::LIST_SEPARATOR.get(lang) + note.get(lang),
+        }
+    }
+}

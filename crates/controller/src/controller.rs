@@ -1,0 +1,288 @@
+//! The lab page's state, and the handling of one input.
+//!
+//! Handlers, in the submodules, only change the state. Afterwards, [`publish`] compares it with the state
+//! before and decides whether to refresh the panels, update the URL, render and request a frame.
+
+mod editing;
+mod embed;
+mod gestures;
+mod intents;
+mod lessons;
+mod player;
+mod publish;
+mod run_until;
+pub mod script_api;
+mod shortcuts;
+
+use std::cell::Ref;
+
+use embed::Clip;
+use faultscope_core::NodeId;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::{Playback, PlaybackTarget};
+use faultscope_framework::run::session::Session;
+use lessons::CurrentLesson;
+use player::Player;
+use publish::Cause;
+
+use crate::comparison::ComparisonRun;
+use crate::effect::Effect;
+use crate::highlight::Highlight;
+use crate::input::{Environment, Input};
+use crate::intent::{Selection, Tab, Tool};
+use crate::layout::Layout;
+use crate::lesson::{LessonOrigin, LessonState, RECORDER_PARAM};
+use crate::live_region::LiveRegion;
+use crate::notice::Notice;
+use crate::panel_params;
+use crate::session_handle::SessionHandle;
+use crate::url::HistoryEntry;
+use crate::view_mode::ViewMode;
+
+/// The state of the lab page.
+pub struct Controller {
+    /// The facts about the browser. The page updates them before it sends an input.
+    pub environment: Environment,
+    run: DisplayedRun,
+    comparison: Option<ComparisonRun>,
+    player: Player,
+    lesson: CurrentLesson,
+    selection: SelectionState,
+    layout: Layout,
+    /// The part of the run that an embed plays, or `None` on the full page.
+    clip: Option<Clip>,
+    notice: Option<Notice>,
+    live_region: LiveRegion,
+    /// The effects of the input being handled.
+    effects: Vec<Effect>,
+}
+
+/// The run on the page, and whether the input being handled has edited it.
+struct DisplayedRun {
+    /// Playback moves the cursor through this handle, since that is no edit.
+    handle: SessionHandle,
+    is_edited: bool,
+}
+
+impl DisplayedRun {
+    fn read(&self) -> Ref<'_, Session> {
+        self.handle.read()
+    }
+
+    /// Changes the session in a way that the panels and the URL must follow.
+    fn edit<R>(&mut self, change: impl FnOnce(&mut Session) -> R) -> R {
+        self.is_edited = true;
+        self.handle.write(change)
+    }
+}
+
+/// The items of the run that the user or the lesson points at.
+#[derive(Debug, Default)]
+pub struct SelectionState {
+    /// The selected node or message.
+    pub item: Selection,
+    /// Whether the item was selected directly, which opens its popover.
+    pub shows_popover: bool,
+    /// The item hovered in a text or in the legend.
+    pub highlight: Highlight,
+    /// The nodes emphasised by the lesson.
+    pub lesson_nodes: Vec<NodeId>,
+    /// The fault that the next click or drag applies.
+    pub tool: Option<Tool>,
+    /// The node being moved by keyboard. Consecutive moves form one undo step.
+    nudged: Option<NodeId>,
+}
+
+impl SelectionState {
+    fn select(&mut self, item: Selection, shows_popover: bool) {
+        (self.item, self.shows_popover) = (item, shows_popover);
+    }
+
+    fn node(&self) -> Option<NodeId> {
+        match self.item {
+            Selection::Node(node) => Some(node),
+            _ => None,
+        }
+    }
+}
+
+impl Controller {
+    /// Creates the controller of a page and opens its first run, as [`Controller::open`] does.
+    pub fn new(
+        run: SessionHandle,
+        requested_lesson: Option<&str>,
+        environment: Environment,
+    ) -> (Self, Vec<Effect>) {
+        let view_mode =
+            ViewMode::for_session(&run.read(), environment.is_embedded || environment.prefers_inspect);
+        let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
+        let mut controller = Self {
+            environment,
+            run: DisplayedRun { handle: run.clone(), is_edited: false },
+            comparison: None,
+            player: Player::default(),
+            lesson: CurrentLesson::default(),
+            selection: SelectionState::default(),
+            layout: Layout::new(view_mode),
+            clip,
+            notice: None,
+            live_region: LiveRegion::default(),
+            effects: Vec::new(),
+        };
+        let effects = controller.open(run, requested_lesson);
+        (controller, effects)
+    }
+
+    /// Displays the run that the URL names, with the lesson, panels and comparison of its link.
+    /// `requested_lesson` is the id of a lesson to start if the link has none.
+    pub fn open(&mut self, run: SessionHandle, requested_lesson: Option<&str>) -> Vec<Effect> {
+        let before = self.snapshot();
+        (self.run.handle, self.lesson) = (run, CurrentLesson::default());
+        self.reset_for_run();
+        self.open_requested_lesson(requested_lesson);
+        self.restore_panels();
+        self.open_comparison();
+        self.player.playback.set_target(PlaybackTarget::LinkCursor);
+        self.advance_playback(0);
+        self.publish(&before, Cause::Load);
+        self.take_effects()
+    }
+
+    /// Handles an input and returns what the page must do.
+    pub fn handle(&mut self, input: Input) -> Vec<Effect> {
+        self.process(input);
+        self.take_effects()
+    }
+
+    fn process(&mut self, input: Input) {
+        let before = self.snapshot();
+        let mut cause = self.cause_of(&input);
+        match input {
+            Input::Intent(intent) => self.on_intent(intent),
+            Input::Shortcut(shortcut) => self.on_shortcut(shortcut),
+            Input::Tap(target) => self.on_tap(target),
+            Input::Cut(partition) => self.on_cut(partition),
+            Input::NodeDropped(position) => self.move_node(position, false),
+            Input::NodeNudged(position) => self.move_node(position, true),
+            Input::DismissNotice => self.notice = None,
+            Input::Frame(now_ms) => cause = self.on_frame(now_ms),
+            Input::VisibilityChanged | Input::RefreshPanels => {}
+            Input::LessonLoaded(id, text) => self.on_lesson_loaded(id, text),
+            Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
+        }
+        self.publish(&before, cause);
+    }
+
+    /// Starts a lesson whose text needed no fetching, as an input of its own, and returns all effects.
+    fn take_effects(&mut self) -> Vec<Effect> {
+        if let Some((id, text)) = self.lesson.available_text.take() {
+            self.process(Input::LessonLoaded(id, Ok(text)));
+        }
+        std::mem::take(&mut self.effects)
+    }
+
+    /// Clears the state that refers to the previous run. The lesson is left alone, since it may have supplied
+    /// the new one.
+    fn reset_for_run(&mut self) {
+        self.selection = SelectionState::default();
+        self.comparison = None;
+        self.player.stop();
+        self.player.playback.reset_end_detection();
+        self.live_region.reset();
+    }
+
+    /// Displays another run in the current history entry.
+    fn replace_run(&mut self, session: Session) {
+        self.run.edit(|current| *current = session);
+        self.reset_for_run();
+    }
+
+    /// Displays another run and pushes a history entry for it.
+    fn push_run(&mut self, session: Session) {
+        self.effects.push(Effect::ReplaceUrl(HistoryEntry::new(&self.run.read())));
+        self.replace_run(session);
+        self.store_panels();
+        self.effects.push(Effect::PushUrl(HistoryEntry::new(&self.run.read())));
+    }
+
+    /// Restores the panels named in the run's link, leaving unspecified ones unchanged.
+    fn restore_panels(&mut self) {
+        let (tab, overlay) = panel_params::parse(self.run.read().panels());
+        self.layout.tab = tab.unwrap_or(self.layout.tab);
+        self.layout.overlay = overlay.or(self.layout.overlay);
+        self.layout.is_recording |= self.run.read().panels().iter().any(|panel| panel == RECORDER_PARAM);
+        self.store_panels();
+    }
+
+    /// Returns the displayed run.
+    pub const fn session(&self) -> &SessionHandle {
+        &self.run.handle
+    }
+
+    /// Returns the second run of the comparison, if any.
+    pub const fn comparison(&self) -> Option<&ComparisonRun> {
+        self.comparison.as_ref()
+    }
+
+    /// Returns the state of playback.
+    pub const fn playback(&self) -> &Playback {
+        &self.player.playback
+    }
+
+    /// Returns the playback speed, on the scale of [`crate::speed`].
+    pub const fn speed(&self) -> i32 {
+        self.player.speed
+    }
+
+    /// Returns the content of the lesson panel.
+    pub const fn lesson_state(&self) -> &LessonState {
+        &self.lesson.state
+    }
+
+    /// Returns where the open lesson came from.
+    pub const fn lesson_origin(&self) -> LessonOrigin {
+        match (&self.lesson.recorded_run, &self.lesson.user_text) {
+            (Some(_), _) => LessonOrigin::Recorder,
+            (None, Some(_)) => LessonOrigin::User,
+            (None, None) => LessonOrigin::BuiltIn,
+        }
+    }
+
+    /// Returns the selected and highlighted items.
+    pub const fn selection(&self) -> &SelectionState {
+        &self.selection
+    }
+
+    /// Returns the panels that the user has opened.
+    pub const fn layout(&self) -> &Layout {
+        &self.layout
+    }
+
+    /// Returns the notice at the top of the page, if any.
+    pub const fn notice(&self) -> Option<&Notice> {
+        self.notice.as_ref()
+    }
+
+    /// Returns the announcements for screen readers.
+    pub const fn live_region(&self) -> &LiveRegion {
+        &self.live_region
+    }
+
+    /// Returns whether a lesson shows the operator's dashboard in place of the diagram.
+    pub fn is_on_call(&self) -> bool {
+        self.lesson.state.active().is_some_and(LessonProgress::is_diagram_hidden)
+    }
+
+    /// Returns the effective view mode. An on-call exercise hides the panels, which would reveal the fault.
+    pub fn visible_mode(&self) -> ViewMode {
+        match self.layout.view_mode {
+            ViewMode::Inspect if self.is_on_call() => ViewMode::Learn,
+            view_mode => view_mode,
+        }
+    }
+
+    /// Returns the panel shown on a phone. Only *Inspect* has tabs.
+    pub fn visible_tab(&self) -> Tab {
+        if self.visible_mode() == ViewMode::Inspect { self.layout.tab } else { Tab::Lesson }
+    }
+}

@@ -1,0 +1,213 @@
+//! Edits of the displayed run: actions, undo, branches, settings and the comparison.
+
+use faultscope_framework::lab::open_error::OpenError;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
+use faultscope_framework::run::session::{RandomFaults, Session};
+use faultscope_sim::{Action, ScheduledAction};
+
+use super::Controller;
+use super::lessons::CurrentLesson;
+use crate::comparison::ComparisonRun;
+use crate::effect::Effect;
+use crate::intent::BranchIntent;
+use crate::notice::Notice;
+use crate::reopen::{self, ReopenedRun};
+use crate::session_handle::SessionHandle;
+use crate::view_mode::ViewMode;
+use crate::{speed, strings};
+
+impl Controller {
+    /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
+    pub(super) fn apply_actions(&mut self, actions: &[Action]) {
+        self.selection.lesson_nodes.clear();
+        match self.run.edit(|session| session.apply_actions(actions)) {
+            Ok(()) => {
+                self.notice =
+                    self.mirror_actions(actions).or_else(|| self.take_notifications()).map(Notice::from);
+                self.on_exercise_action();
+            }
+            Err(error) => self.report_rejection(&error),
+        }
+        self.after_edit();
+    }
+
+    /// Applies a direct control's actions and starts playback, unless one was rejected.
+    pub(super) fn act_and_play(&mut self, actions: &[Action]) {
+        // An exercise starts and stops playback itself.
+        let is_exercise = self.lesson.state.active().is_some_and(LessonProgress::has_open_goal);
+        let before = self.run.read().spec_without_cursor();
+        self.apply_actions(actions);
+        if !is_exercise && self.run.read().spec_without_cursor() != before {
+            self.selection.shows_popover = false;
+            self.play();
+        }
+    }
+
+    /// Replaces the run's actions. The old branch is kept if it is the opened one or has a name.
+    pub(super) fn replace_actions(&mut self, actions: Vec<ScheduledAction>) {
+        match self.run.edit(|session| session.rewrite(actions)) {
+            Ok(()) => self.notice = self.take_notifications().map(Notice::from),
+            Err(error) => self.report_rejection(&error),
+        }
+        self.after_edit();
+    }
+
+    pub(super) fn inject_random_faults(&mut self, faults: &RandomFaults) {
+        let count = self.run.edit(|session| session.inject_random_faults(faults));
+        self.notice =
+            (count == 0).then(|| strings::NO_FAULTS_GENERATED.get(self.environment.lang).to_owned().into());
+        self.after_edit();
+    }
+
+    pub(super) fn on_branch_intent(&mut self, intent: &BranchIntent) {
+        self.run.edit(|session| match intent {
+            BranchIntent::Switch(id) => session.switch(*id),
+            BranchIntent::Rename(id, name) => session.rename(*id, name),
+            BranchIntent::Delete(id) => session.delete(*id),
+        });
+        self.player.stop();
+        self.after_edit();
+    }
+
+    pub(super) fn undo(&mut self) {
+        if self.run.edit(Session::undo) {
+            self.comparison.iter_mut().for_each(ComparisonRun::undo);
+            self.notice = None;
+            self.after_edit();
+        }
+    }
+
+    pub(super) fn redo(&mut self) {
+        if self.run.edit(Session::redo) {
+            self.notice = None;
+            self.after_edit();
+        }
+    }
+
+    /// Drops what playback knew about the run before it was edited, and announces the step at the cursor.
+    fn after_edit(&mut self) {
+        if self.player.is_searching() {
+            self.player.stop();
+        }
+        self.player.playback.reset_end_detection();
+        if !self.player.playback.is_playing() {
+            self.announce_step();
+        }
+    }
+
+    fn report_rejection(&mut self, error: &OpenError) {
+        let lang = self.environment.lang;
+        self.notice = Some(format!("{}: {}", strings::ACTION_REJECTED.get(lang), error.message(lang)).into());
+    }
+
+    /// Opens a run and animates it to its cursor, starting where it diverges from the displayed run.
+    pub(super) fn open_and_play(&mut self, text: &str) {
+        let session = match faultscope_labs::open(text) {
+            Ok(session) => session,
+            Err(error) => return self.report_rejection(&error),
+        };
+        let shared_steps = self.run.read().divergence_step(&session).unwrap_or_default();
+        let step = shared_steps.max(session.boot_steps()).min(session.step());
+        self.layout.overlay = None;
+        self.lesson = CurrentLesson::default();
+        self.push_run(session);
+        let animation = self.run.edit(|session| {
+            let end = session.cursor_position();
+            session.seek_step(step);
+            CursorTransition::new(session.run(), session.cursor_position(), &[end], Pace::Slow)
+        });
+        self.play_animation(animation);
+    }
+
+    /// Opens a run at its cursor, or plays it from the start if it has none.
+    pub(super) fn show_spec(&mut self, text: &str) {
+        self.notice = None;
+        let session = match faultscope_labs::open(text) {
+            Ok(session) => session,
+            Err(error) => return self.report_rejection(&error),
+        };
+        let is_at_start = session.step() <= session.boot_steps();
+        self.lesson = CurrentLesson::default();
+        self.push_run(session);
+        self.after_edit();
+        if is_at_start {
+            if !self.player.is_speed_chosen {
+                self.player.speed = speed::PROGRAM_SPEED;
+            }
+            self.play();
+        }
+    }
+
+    /// Changes a setting of the displayed run and returns to the same time. A slider does this many times a
+    /// second, so it adds no history entry.
+    pub(super) fn adjust_setting(&mut self, key: &str, value: &str) {
+        let now_us = match self.player.playback.target() {
+            PlaybackTarget::Time(at_us) => *at_us,
+            _ => self.run.read().now_us(),
+        };
+        let reopened = reopen::with_setting(&self.run.read(), key, value);
+        let Some(mut session) = self.adopt_reopened(reopened) else { return };
+        if !session.advance(now_us, MAX_STEPS_PER_FRAME) {
+            self.player.playback.set_target(PlaybackTarget::Time(now_us));
+        }
+        self.run.edit(|current| *current = session);
+        self.live_region.reset();
+        self.open_comparison();
+        self.after_edit();
+    }
+
+    /// Displays a reopened run, or a notice if reopening failed.
+    pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>) {
+        if let Some(session) = self.adopt_reopened(reopened) {
+            self.effects.push(Effect::ShowRun(SessionHandle::new(session)));
+        }
+    }
+
+    /// Gives a reopened run the displayed run's branches and comparison, and reports errors and omissions.
+    fn adopt_reopened(&mut self, reopened: Result<ReopenedRun, OpenError>) -> Option<Session> {
+        let ReopenedRun { mut session, mut omitted } =
+            reopened.inspect_err(|error| self.report_rejection(error)).ok()?;
+        omitted.extend(session.restore_branches(self.run.read().saved_branches()));
+        // Keep the comparison unless the run would be compared with itself.
+        let versus = self.run.read().comparison().cloned();
+        let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());
+        session.set_comparison(versus.filter(|versus| *versus != own));
+        self.notice = (!omitted.is_empty())
+            .then(|| strings::OMITTED.fill(self.environment.lang, &[("what", &omitted.join(" "))]).into());
+        Some(session)
+    }
+
+    /// Opens the comparison that the run's link requests, or closes it if there is none. A notice explains a
+    /// failure.
+    pub(super) fn open_comparison(&mut self) {
+        self.comparison = None;
+        let Some(versus) = self.run.read().comparison().cloned() else { return };
+        let opened = ComparisonRun::open(&self.run.read(), versus);
+        self.run.edit(|session| session.set_comparison(opened.as_ref().ok().map(ComparisonRun::versus)));
+        match opened {
+            Ok(comparison) => {
+                self.comparison = Some(comparison);
+                if self.layout.view_mode != ViewMode::Presentation {
+                    self.layout.view_mode = ViewMode::Inspect;
+                }
+            }
+            Err(error) => {
+                let lang = self.environment.lang;
+                self.notice =
+                    Some(strings::COMPARISON_FAILED.fill(lang, &[("reason", &error.message(lang))]).into());
+            }
+        }
+    }
+
+    /// Mirrors actions to the comparison run. Returns an error message if they do not apply there.
+    fn mirror_actions(&mut self, actions: &[Action]) -> Option<String> {
+        let (comparison, lang) = (self.comparison.as_mut()?, self.environment.lang);
+        let failure = comparison.mirror_actions(actions).err();
+        self.run.edit(|session| session.set_comparison(Some(comparison.versus())));
+        let description = failure?.message(lang);
+        let [_, name] = comparison.summary(&self.run.read(), lang).names;
+        Some(strings::NOT_APPLICABLE.fill(lang, &[("second", &name), ("what", &description)]))
+    }
+}

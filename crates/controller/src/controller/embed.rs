@@ -1,0 +1,93 @@
+//! The clip that an embedded page plays.
+
+use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
+use faultscope_framework::run::session::Session;
+use faultscope_labs::catalogue;
+use faultscope_sim::RunSpec;
+
+use super::Controller;
+use crate::intent::LessonIntent;
+
+/// The maximum number of new steps that one seek may simulate.
+pub(super) const MAX_SEEK_STEPS: u64 = 200_000;
+
+/// The run of an embed, and the part of it to play.
+pub(super) struct Clip {
+    /// The run as the author specified it.
+    initial_run: RunSpec,
+    /// The virtual time at which the clip starts, in microseconds. By default, it starts at the link's cursor.
+    pub(super) start_us: Option<u64>,
+    /// The virtual time at which playback stops or loops, in microseconds.
+    pub(super) end_us: Option<u64>,
+    pub(super) is_looping: bool,
+}
+
+impl Clip {
+    pub(super) fn new(session: &Session) -> Self {
+        Self { initial_run: session.spec_at_cursor(), start_us: None, end_us: None, is_looping: false }
+    }
+
+    /// Moves the cursor to the start of the clip.
+    fn rewind(&self, session: &mut Session) {
+        match self.start_us {
+            Some(start_us) => _ = session.advance(start_us, MAX_SEEK_STEPS),
+            None => session.seek_step(self.initial_run.cursor.unwrap_or(0).max(session.boot_steps())),
+        }
+    }
+}
+
+impl Controller {
+    /// Returns the end of the clip if playback is approaching it.
+    pub(super) fn upcoming_clip_end_us(&self) -> Option<u64> {
+        let end_us = self.clip.as_ref()?.end_us?;
+        (self.player.is_continuous()
+            && self.lesson.state.active().is_none()
+            && self.run.read().now_us() < end_us)
+            .then_some(end_us)
+    }
+
+    /// Stops at the end of the clip, or starts it again if it loops.
+    pub(super) fn on_clip_end(&mut self, end_us: u64) -> TickOutcome {
+        if let Some(clip) = self.clip.as_ref().filter(|clip| clip.is_looping) {
+            self.run.handle.write(|session| clip.rewind(session));
+            self.player.playback.set_target(PlaybackTarget::Continuous);
+            return TickOutcome::Advanced;
+        }
+        self.run.handle.write(|session| session.advance(end_us, MAX_SEEK_STEPS));
+        self.pause();
+        TickOutcome::RunEnded
+    }
+
+    /// Returns whether the cursor is at the end of the clip. An action at that time makes this `false`, so that
+    /// playback continues and shows its effect.
+    pub(super) fn has_clip_ended(&self) -> bool {
+        let session = self.run.read();
+        let has_acted =
+            session.run().actions().last().is_some_and(|last| last.time.at_us == session.now_us());
+        !has_acted && self.clip.as_ref().is_some_and(|clip| clip.end_us == Some(session.now_us()))
+    }
+
+    /// Rewinds a clip that has ended, so that it plays again.
+    pub(super) fn rewind_ended_clip(&self) {
+        if let Some(clip) = self.clip.as_ref().filter(|_| self.has_clip_ended()) {
+            self.run.handle.write(|session| clip.rewind(session));
+        }
+    }
+
+    /// Discards the reader's changes and returns to the start of the lesson or clip.
+    pub(super) fn restart_embed(&mut self) {
+        if self.lesson.state.lesson().is_some() {
+            return self.on_lesson_intent(LessonIntent::GoTo(0));
+        }
+        let Some(clip) = &self.clip else { return };
+        let notice = match catalogue::open_spec(&clip.initial_run) {
+            Ok(mut session) => {
+                clip.rewind(&mut session);
+                self.run.edit(|current| *current = session);
+                None
+            }
+            Err(error) => Some(error.message(self.environment.lang).into()),
+        };
+        self.on_cursor_moved(notice);
+    }
+}

@@ -1,0 +1,188 @@
+//! Dispatches intents, and handles those that move the cursor or change the view.
+
+use faultscope_framework::run::playback::PlaybackTarget;
+use faultscope_framework::run::session::Session;
+
+use super::Controller;
+use crate::effect::Effect;
+use crate::highlight::ResolvedHighlight;
+use crate::intent::{Intent, LessonIntent, Tab};
+use crate::lesson::LessonState;
+use crate::notice::Notice;
+use crate::view_mode::ViewMode;
+use crate::{reopen, speed, strings};
+
+impl Controller {
+    /// Applies an intent to the run or the page.
+    pub(super) fn on_intent(&mut self, intent: Intent) {
+        let lang = self.environment.lang;
+        self.selection.nudged = None;
+        if self.interrupt_animation(&intent) {
+            return;
+        }
+        match intent {
+            Intent::TogglePlay if self.player.playback.is_playing() => self.pause(),
+            Intent::TogglePlay => match self.lesson.state.play_intent() {
+                Some(intent) => self.on_lesson_intent(intent),
+                None => {
+                    self.rewind_ended_clip();
+                    self.play();
+                }
+            },
+            Intent::Pause => self.pause(),
+            Intent::StepForward => {
+                let has_stepped = self.run.edit(Session::step_forward);
+                let notice = (!has_stepped).then(|| Notice::run_ended(lang, &self.run.read()));
+                self.on_cursor_moved(notice);
+            }
+            Intent::StepBack => {
+                self.run.edit(Session::step_back);
+                self.on_cursor_moved(None);
+            }
+            Intent::SeekStep(step) => {
+                self.run.edit(|session| session.seek_step(step));
+                self.on_cursor_moved(None);
+            }
+            Intent::SeekTime(at_us) => {
+                self.player.playback.set_target(PlaybackTarget::Time(at_us));
+                self.advance_playback(0);
+            }
+            Intent::RunTo(stop) => self.run_to(stop),
+            Intent::RewindTo(stop) => {
+                let was_found = self.run.edit(|session| session.run_back(stop));
+                self.on_cursor_moved(
+                    (!was_found).then(|| strings::NOTHING_BEFORE.get(lang).to_owned().into()),
+                );
+            }
+            Intent::RunUntil(condition) => self.run_until(condition),
+            Intent::Speed(speed) => {
+                (self.player.speed, self.player.is_speed_chosen) = (speed::clamp(speed), true);
+            }
+
+            Intent::Act(action) => self.apply_actions(&[action]),
+            Intent::ActAndPlay(actions) => self.act_and_play(&actions),
+            Intent::ReplaceActions(actions) => self.replace_actions(actions),
+            Intent::RandomFaults(faults) => self.inject_random_faults(&faults),
+            Intent::Branch(intent) => self.on_branch_intent(&intent),
+            Intent::Undo => self.undo(),
+            Intent::Redo => self.redo(),
+            Intent::StartOver => {
+                self.replace_actions(Vec::new());
+                self.run.edit(|session| session.seek_step(session.boot_steps()));
+                self.on_cursor_moved(None);
+            }
+            Intent::Restart => self.restart_embed(),
+
+            Intent::Variant(id) => {
+                let reopened = reopen::with_variant(&self.run.read(), id);
+                self.reopen(reopened);
+            }
+            Intent::Setting(key, value) => {
+                let reopened = reopen::with_setting(&self.run.read(), key, &value);
+                self.reopen(reopened);
+            }
+            Intent::Seed(seed) => {
+                let reopened = reopen::with_seed(&self.run.read(), seed);
+                self.reopen(reopened);
+            }
+            Intent::AdjustSetting(key, value) => self.adjust_setting(key, &value),
+            Intent::OpenAndPlay(text) => self.open_and_play(&text),
+            Intent::ShowRun(text) => self.show_spec(&text),
+            Intent::Compare(versus) => {
+                (self.layout.overlay, self.notice) = (None, None);
+                self.run.edit(|session| session.set_comparison(versus));
+                self.open_comparison();
+            }
+
+            Intent::Lesson(intent) => self.on_lesson_intent(intent),
+            Intent::Record(is_recording) => self.set_recording(is_recording),
+            Intent::NodeNames(names) => self.run.edit(|session| session.set_custom_names(names)),
+            Intent::PreviewLesson(text) => self.preview_lesson(text),
+
+            Intent::Select(item) => self.selection.select(item, true),
+            Intent::SelectWithoutPopover(item) => self.selection.select(item, false),
+            Intent::Tool(tool) => self.selection.tool = tool,
+            Intent::ResetPosition(node) => self.reset_position(node),
+            Intent::Highlight(highlight) if highlight == self.selection.highlight => {}
+            Intent::Highlight(highlight) => {
+                self.selection.highlight = highlight;
+                self.effects.push(Effect::HighlightSpacetime(ResolvedHighlight::resolve(
+                    highlight,
+                    &self.run.read(),
+                )));
+            }
+            Intent::MarkSteps(steps) => {
+                self.effects.push(Effect::MarkSteps(steps, Box::new(self.run.read().spec_without_cursor())));
+            }
+
+            Intent::SetViewMode(view_mode) => self.set_view_mode(view_mode),
+            Intent::Overlay(overlay) => {
+                if overlay.is_some() {
+                    // The overlay may have been opened from the notice.
+                    self.notice = None;
+                }
+                self.layout.overlay = overlay;
+            }
+            Intent::Tab(tab) => self.layout.tab = tab,
+            Intent::TogglePane(pane) => self.effects.push(Effect::TogglePane(pane)),
+            // The lanes are part of the link, but the space-time diagram owns them.
+            Intent::ViewChanged => self.run.is_edited = true,
+            Intent::PanelLoaded => {}
+            Intent::Title(_) | Intent::Open(_) | Intent::History(_) | Intent::Lang(_) | Intent::Theme(_) => {
+                self.effects.push(Effect::Forward(intent));
+            }
+        }
+    }
+
+    /// Pauses, stops or skips the current animation, as the intent requires. Returns whether that is all that
+    /// the intent does.
+    fn interrupt_animation(&mut self, intent: &Intent) -> bool {
+        match intent {
+            // These do not affect the run.
+            Intent::PanelLoaded
+            | Intent::Title(_)
+            | Intent::MarkSteps(_)
+            | Intent::NodeNames(_)
+            | Intent::Lang(_)
+            | Intent::Theme(_)
+            | Intent::Highlight(_)
+            | Intent::SetViewMode(_)
+            | Intent::Speed(_) => false,
+            Intent::TogglePlay
+                if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>
+            {
+                true
+            }
+            // An action applies at the displayed time, not at the animation's target.
+            Intent::Act(_) | Intent::ActAndPlay(_) => {
+                self.stop_animation();
+                false
+            }
+            _ => {
+                self.skip_animation()
+                    && matches!(
+                        intent,
+                        Intent::TogglePlay | Intent::Pause | Intent::Lesson(LessonIntent::Skip)
+                    )
+            }
+        }
+    }
+
+    pub(super) fn set_view_mode(&mut self, view_mode: ViewMode) {
+        if view_mode != ViewMode::Presentation {
+            self.effects.push(Effect::StorePrefersInspect(view_mode == ViewMode::Inspect));
+        }
+        if self.layout.view_mode != ViewMode::Presentation {
+            self.layout.view_before_presentation = self.layout.view_mode;
+        }
+        self.layout.view_mode = view_mode;
+        if matches!(view_mode, ViewMode::Learn | ViewMode::Play) {
+            // These views have neither tabs nor space for a comparison.
+            (self.layout.tab, self.comparison) = (Tab::Lesson, None);
+            self.run.edit(|session| session.set_comparison(None));
+        }
+        if view_mode == ViewMode::Play && self.lesson.state != LessonState::About {
+            self.on_intent(Intent::Lesson(LessonIntent::Leave));
+        }
+    }
+}

@@ -1,0 +1,300 @@
+//! Loads lessons, plays them in the displayed run and resumes them from links.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::unknown_name_message;
+use faultscope_framework::run::lesson::LessonError;
+use faultscope_framework::run::lesson_progress::{self, LessonProgress};
+use faultscope_framework::run::playback::CursorTransition;
+use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_sim::RunSpec;
+
+use super::Controller;
+use crate::effect::Effect;
+use crate::intent::{LessonIntent, Overlay, Selection, Tab};
+use crate::lesson::LessonState;
+use crate::view_mode::ViewMode;
+use crate::{speed, strings};
+
+/// A placeholder source for a user's lesson while it loads.
+static USER_LESSON: LessonSource = LessonSource { id: "", title: strings::LESSON, is_core: false, text: "" };
+
+/// The lesson on the page, and where it came from.
+#[derive(Default)]
+pub(super) struct CurrentLesson {
+    pub(super) state: LessonState,
+    /// The text of the lesson, unless it is built in.
+    pub(super) user_text: Option<Arc<str>>,
+    /// The run being recorded, while its lesson is previewed.
+    pub(super) recorded_run: Option<Box<Session>>,
+    /// The id and text of the lesson that is loading, if it needs no fetching.
+    pub(super) available_text: Option<(&'static str, String)>,
+}
+
+impl Controller {
+    /// Opens or navigates a lesson.
+    pub(super) fn on_lesson_intent(&mut self, intent: LessonIntent) {
+        let state = &mut self.lesson.state;
+        match intent {
+            LessonIntent::Open(id) => {
+                self.notice = None;
+                if let Some(source) = self.find_lesson(id) {
+                    self.load_lesson(source, None);
+                }
+            }
+            LessonIntent::Next if state.lesson().is_some_and(|lesson| !lesson.has_next()) => {
+                self.end_lesson();
+            }
+            LessonIntent::Next => self.navigate_lesson(&LessonProgress::next),
+            LessonIntent::Replay => self.navigate_lesson(&LessonProgress::replay_step),
+            LessonIntent::GoTo(index) => {
+                self.navigate_lesson(&|lesson, session| lesson.go_to_step(index, session));
+            }
+            LessonIntent::Solve => self.navigate_lesson(&LessonProgress::solve),
+            LessonIntent::Back if state.lesson().is_some_and(|lesson| lesson.position() == 0) => {
+                // An embed has no list of lessons from which to reopen this one.
+                if self.clip.is_none() {
+                    self.leave_lesson();
+                }
+            }
+            LessonIntent::Back => self.navigate_lesson(&LessonProgress::back),
+            LessonIntent::Leave => self.leave_lesson(),
+            LessonIntent::Choose(choice) => {
+                state.lesson_mut().into_iter().for_each(|lesson| lesson.choose(choice));
+            }
+            LessonIntent::RevealAnswers => state.lesson_mut().into_iter().for_each(LessonProgress::reveal),
+            LessonIntent::RevealDiagram => {
+                state.lesson_mut().into_iter().for_each(LessonProgress::reveal_diagram);
+            }
+            // The caller has already skipped the animation.
+            LessonIntent::Skip => {}
+        }
+    }
+
+    /// Looks up one of the lab's lessons, following redirects, or a walkthrough of the variant's counterexample.
+    fn find_lesson(&self, id: &str) -> Option<&'static LessonSource> {
+        let session = self.run.read();
+        let mut walkthroughs = counterexample_lessons::sources(session.variant()).iter().copied();
+        session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
+    }
+
+    /// Opens the lesson that the link carries or names, or else the one with the id `requested`.
+    pub(super) fn open_requested_lesson(&mut self, requested: Option<&str>) {
+        let lang = self.environment.lang;
+        let panels = self.run.read().panels().to_vec();
+        let user_lesson = self.run.read().user_lesson().cloned();
+        if let Some(text) = user_lesson {
+            return self
+                .load_user_lesson(text, lesson_progress::requested_lesson(&panels).map(|(_, step)| step));
+        }
+        if let Some((id, step)) = lesson_progress::requested_lesson(&panels)
+            && let Some(source) = self.find_lesson(id)
+        {
+            // If the lesson was merged into another, the link's run and step do not apply, so start from the
+            // beginning.
+            let is_same_lesson = source.id == self.run.read().lab().current_lesson_id(id);
+            return self.load_lesson(source, is_same_lesson.then_some(step));
+        }
+        if let Some(param) = lesson_progress::find_link_token(&panels) {
+            self.notice = Some(SessionEvent::FieldsDropped(vec![param.clone()]).message(lang).into());
+        }
+        let Some(id) = requested else { return };
+        let run = self.run.read().spec_without_cursor();
+        let Some(source) = self.find_lesson(id) else {
+            let known: Vec<&str> = self.run.read().lab().lessons.iter().map(|source| source.id).collect();
+            self.lesson.state =
+                LessonState::Failed(unknown_name_message(strings::UNKNOWN_LESSON, id, &known, lang));
+            return;
+        };
+        if self.clip.is_some() && run != RunSpec::new(&run.lab, &run.variant) {
+            self.notice = Some(strings::LESSON_HAS_OWN_RUN.fill(lang, &[("run", &run.to_string())]).into());
+        }
+        self.load_lesson(source, None);
+    }
+
+    /// Plays a recorded lesson. Leaving it returns to the displayed run.
+    pub(super) fn preview_lesson(&mut self, text: String) {
+        self.lesson.recorded_run = Some(Box::new(self.run.read().fork()));
+        self.load_user_lesson(text.into(), None);
+    }
+
+    /// Opens a lesson that is not built in, at its start or at the one-based `step`.
+    fn load_user_lesson(&mut self, text: Arc<str>, step: Option<usize>) {
+        self.lesson.state = LessonState::Loading(&USER_LESSON, step);
+        self.lesson.available_text = Some((USER_LESSON.id, text.to_string()));
+        self.lesson.user_text = Some(text);
+    }
+
+    /// Opens or closes the recorder, which takes the place of the lesson panel.
+    pub(super) fn set_recording(&mut self, is_recording: bool) {
+        if self.lesson.state != LessonState::About {
+            self.leave_lesson();
+        }
+        self.run.edit(|session| session.set_custom_names(Vec::new()));
+        (self.layout.is_recording, self.layout.overlay, self.layout.tab) = (is_recording, None, Tab::Lesson);
+        if is_recording && (self.layout.view_mode == ViewMode::Play || self.comparison.is_some()) {
+            self.set_view_mode(ViewMode::Learn);
+        }
+    }
+
+    /// Loads a lesson's source, which may be generated, compiled in or fetched from the site.
+    fn load_lesson(&mut self, source: &'static LessonSource, step: Option<usize>) {
+        (self.lesson.state, self.lesson.user_text) = (LessonState::Loading(source, step), None);
+        if self.layout.view_mode == ViewMode::Play {
+            self.layout.view_mode = ViewMode::Learn;
+        }
+        let session = self.run.read();
+        let generated = counterexample_lessons::lesson_text(session.lab(), session.variant(), source);
+        match generated.or_else(|| Some(source.text.to_owned()).filter(|text| !text.is_empty())) {
+            Some(text) => self.lesson.available_text = Some((source.id, text)),
+            None => self.effects.push(Effect::FetchLesson(session.lab().id, source.id)),
+        }
+    }
+
+    /// Starts or resumes a lesson once its source has loaded. An error carries the path that failed.
+    pub(super) fn on_lesson_loaded(&mut self, id: &str, text: Result<String, String>) {
+        let lang = self.environment.lang;
+        // The user may have navigated away in the meantime.
+        let step = match &self.lesson.state {
+            LessonState::Loading(source, step) if source.id == id => *step,
+            _ => return,
+        };
+        let result = match (text, step) {
+            (Err(path), _) => Err(strings::LESSON_NOT_FETCHED.fill(lang, &[("path", &path)])),
+            (Ok(text), Some(step)) => self.resume_lesson(&text, step).map_err(|error| error.message(lang)),
+            (Ok(text), None) => self.begin_lesson(&text).map_err(|error| error.message(lang)),
+        };
+        if let Err(message) = result {
+            self.lesson.state = LessonState::Failed(message);
+        }
+    }
+
+    fn begin_lesson(&mut self, text: &str) -> Result<(), LessonError> {
+        let (session, lesson, animation) = LessonProgress::begin(self.run.read().lab(), text)?;
+        if self.lesson.user_text.is_some() {
+            // The current history entry carries the lesson, so going back to it would start it again.
+            self.replace_run(session);
+        } else {
+            self.push_run(session);
+        }
+        self.lesson.state = LessonState::Open(Rc::new(lesson));
+        self.play_animation(animation);
+        Ok(())
+    }
+
+    fn resume_lesson(&mut self, text: &str, step: usize) -> Result<(), LessonError> {
+        let lesson = self.run.edit(|session| LessonProgress::resume(text, step, session))?;
+        self.lesson.state = LessonState::Open(Rc::new(lesson));
+        self.hide_future();
+        self.highlight_step_nodes();
+        self.adapt_speed();
+        Ok(())
+    }
+
+    fn navigate_lesson(
+        &mut self,
+        navigate: &dyn Fn(&mut LessonProgress, &mut Session) -> Result<CursorTransition, LessonError>,
+    ) {
+        let Some(lesson) = self.lesson.state.lesson_mut() else { return };
+        match self.run.edit(|session| navigate(lesson, session)) {
+            Ok(animation) => {
+                self.notice = None;
+                self.play_animation(animation);
+            }
+            Err(error) => self.lesson.state = LessonState::Failed(error.message(self.environment.lang)),
+        }
+    }
+
+    /// Ends the lesson and, if it is one of the lab's own and no task was skipped, records it as completed.
+    fn end_lesson(&mut self) {
+        if self.lesson.recorded_run.is_some() {
+            return self.leave_lesson();
+        }
+        let Some(lesson) = self.lesson.state.lesson_mut() else { return };
+        lesson.end();
+        let lab = self.run.read().lab();
+        if let Some(source) = lab.lessons.iter().find(|source| source.id == lesson.lesson().id)
+            && self.lesson.user_text.is_none()
+            && lesson.is_solved()
+        {
+            self.effects.push(Effect::StoreCompletedLesson(lab, source.id));
+        }
+        self.selection.lesson_nodes.clear();
+        self.run.edit(Session::play_initial_span);
+    }
+
+    fn leave_lesson(&mut self) {
+        match std::mem::take(&mut self.lesson).recorded_run {
+            Some(recorded) => self.replace_run(*recorded),
+            None => {
+                self.selection.lesson_nodes.clear();
+                self.run.edit(Session::play_initial_span);
+            }
+        }
+    }
+
+    /// Closes the action menu and starts playback after the user acts in an exercise, so that the effect is
+    /// seen.
+    pub(super) fn on_exercise_action(&mut self) {
+        if !self.lesson.state.active().is_some_and(LessonProgress::has_open_goal) {
+            return;
+        }
+        self.selection.shows_popover = false;
+        self.layout.overlay.take_if(|overlay| matches!(overlay, Overlay::Actions | Overlay::Faults));
+        self.stop_animation();
+        self.lesson.state.sync(&self.run.handle);
+        if self.lesson.state.is_attempting_goal() {
+            self.play();
+        } else {
+            self.pause();
+        }
+    }
+
+    /// Shows a lesson step's task and highlighted nodes once the run has reached it.
+    pub(super) fn on_lesson_step_reached(&mut self) {
+        if let Some(lesson) = self.lesson.state.lesson_mut().filter(|lesson| lesson.is_in_transition()) {
+            lesson.finish_transition();
+            self.highlight_step_nodes();
+            self.adapt_speed();
+        }
+    }
+
+    /// Outlines the step's nodes and selects the first without opening its popover.
+    pub(super) fn highlight_step_nodes(&mut self) {
+        let selection = &mut self.selection;
+        if !selection.shows_popover {
+            selection.item = Selection::Nothing;
+        }
+        selection.lesson_nodes =
+            self.lesson.state.lesson().map(LessonProgress::highlighted_nodes).unwrap_or_default();
+        if let Some(&node) = selection.lesson_nodes.first() {
+            selection.select(Selection::Node(node), false);
+        }
+    }
+
+    /// Picks a speed that suits the lesson's goal, unless the user has chosen one. At the default speed, five
+    /// virtual seconds would take 100 real seconds.
+    fn adapt_speed(&mut self) {
+        if self.player.is_speed_chosen {
+            return;
+        }
+        self.player.speed = if self.is_on_call() {
+            speed::ON_CALL_SPEED
+        } else {
+            let solution_us =
+                self.lesson.state.lesson().and_then(|lesson| lesson.solution_us(&self.run.read()));
+            solution_us.map_or(speed::DEFAULT_SPEED, speed::speed_for)
+        };
+    }
+
+    /// Discards the steps simulated past the cursor on opening, so that they do not spoil the lesson.
+    pub(super) fn hide_future(&self) {
+        let is_in_lesson = matches!(self.lesson.state, LessonState::Loading(..) | LessonState::Open(_));
+        if is_in_lesson && !self.run.read().is_loading() {
+            self.run.handle.write(Session::discard_future);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Playback: starting, pausing and animating the run, and advancing it in each frame.
+
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
+use faultscope_framework::run::session::Session;
+
+use super::Controller;
+use super::publish::Cause;
+use super::run_until::PendingSearch;
+use crate::notice::Notice;
+use crate::speed::{self, FrameClock};
+
+/// The movement of the cursor and its timing.
+pub(super) struct Player {
+    pub(super) playback: Playback,
+    pub(super) pending_search: Option<PendingSearch>,
+    pub(super) speed: i32,
+    /// Whether the user has set the speed. Until then, a lesson goal may set it.
+    pub(super) is_speed_chosen: bool,
+    pub(super) clock: FrameClock,
+    /// Whether the page has been asked for a frame that has not yet come.
+    pub(super) is_frame_pending: bool,
+}
+
+impl Default for Player {
+    fn default() -> Self {
+        Self {
+            playback: Playback::default(),
+            pending_search: None,
+            speed: speed::DEFAULT_SPEED,
+            is_speed_chosen: false,
+            clock: FrameClock::default(),
+            is_frame_pending: false,
+        }
+    }
+}
+
+impl Player {
+    pub(super) fn stop(&mut self) {
+        self.playback.set_target(PlaybackTarget::Paused);
+        self.clock.reset();
+    }
+
+    pub(super) const fn is_continuous(&self) -> bool {
+        matches!(self.playback.target(), PlaybackTarget::Continuous)
+    }
+
+    pub(super) const fn is_searching(&self) -> bool {
+        matches!(self.playback.target(), PlaybackTarget::Search(_))
+    }
+
+    const fn is_animating(&self) -> bool {
+        matches!(self.playback.target(), PlaybackTarget::Transition(_))
+    }
+}
+
+impl Controller {
+    /// Starts playback.
+    pub(super) fn play(&mut self) {
+        self.start_playback(PlaybackTarget::Continuous);
+    }
+
+    /// Animates the run to a target position, or jumps there under reduced motion.
+    pub(super) fn play_animation(&mut self, animation: CursorTransition) {
+        self.start_playback(PlaybackTarget::Transition(animation));
+        // A lesson step's text is shown during the animation, so highlight the nodes that it refers to.
+        if self.lesson.state.active().is_some_and(LessonProgress::is_in_transition) {
+            self.highlight_step_nodes();
+        }
+        if self.environment.prefers_reduced_motion {
+            self.skip_animation();
+        }
+    }
+
+    fn start_playback(&mut self, target: PlaybackTarget) {
+        self.player.playback.set_target(target);
+        self.selection.lesson_nodes.clear();
+        self.live_region.on_playback_start(self.run.read().step());
+    }
+
+    pub(super) fn pause(&mut self) {
+        if self.player.playback.is_playing() {
+            self.announce_summary();
+        }
+        self.player.stop();
+    }
+
+    /// Jumps to the end of the current animation. Returns whether there was one.
+    pub(super) fn skip_animation(&mut self) -> bool {
+        let was_animating = self.player.is_animating();
+        if was_animating {
+            self.run.edit(|session| self.player.playback.finish(session));
+            self.on_animation_end();
+        }
+        was_animating
+    }
+
+    /// Stops the current animation where it is, so that an action applies at the displayed time.
+    pub(super) fn stop_animation(&mut self) {
+        if self.player.is_animating() {
+            self.player.stop();
+            self.on_lesson_step_reached();
+        }
+    }
+
+    fn on_animation_end(&mut self) {
+        self.announce_summary();
+        self.on_lesson_step_reached();
+        // The intent that skipped the animation must see the state of the step's goal.
+        self.lesson.state.sync(&self.run.handle);
+    }
+
+    /// Pauses and announces the current step after the user moved the cursor.
+    pub(super) fn on_cursor_moved(&mut self, notice: Option<Notice>) {
+        self.player.stop();
+        self.notice = notice;
+        self.announce_step();
+    }
+
+    /// Advances playback to a frame's timestamp, and returns how to show the result.
+    pub(super) fn on_frame(&mut self, now_ms: f64) -> Cause {
+        self.player.is_frame_pending = false;
+        let real_us = self.player.clock.tick(now_ms);
+        let is_refresh_due = match self.advance_playback(real_us) {
+            TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
+            // The steps that a search simulates may be discarded, so do not show them.
+            TickOutcome::Advanced if self.player.is_searching() => return Cause::Invisible,
+            TickOutcome::Advanced => self.player.clock.should_refresh_panels(now_ms),
+            TickOutcome::Idle => return Cause::IdleFrame,
+        };
+        if is_refresh_due && self.player.playback.is_playing() {
+            self.live_region.announce_throttled(&self.run.read(), now_ms, self.environment.lang);
+        }
+        Cause::Frame { is_refresh_due }
+    }
+
+    /// Advances playback by `real_us` of wall-clock time and reports the outcome to the user.
+    pub(super) fn advance_playback(&mut self, real_us: u64) -> TickOutcome {
+        let Player { speed, is_speed_chosen, .. } = self.player;
+        let (was_animating, was_searching) = (self.player.is_animating(), self.player.is_searching());
+        let follows_speed = was_animating && is_speed_chosen && self.lesson.state.active().is_some();
+        let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
+        let clip_end_us = self.upcoming_clip_end_us();
+        let outcome = self
+            .run
+            .handle
+            .write(|session| self.player.playback.advance_by(session, real_us, speed::rate(speed)));
+        if let Some(end_us) = clip_end_us
+            && (outcome == TickOutcome::RunEnded || self.run.read().now_us() >= end_us)
+        {
+            return self.on_clip_end(end_us);
+        }
+        match outcome {
+            TickOutcome::NotFound => self.on_search_end(false),
+            TickOutcome::ReachedTarget if was_searching => self.on_search_end(true),
+            TickOutcome::ReachedTarget if was_animating => self.on_animation_end(),
+            TickOutcome::ReachedTarget => {
+                self.hide_future();
+                if let Some(notification) = self.take_notifications() {
+                    self.notice = Some(notification.into());
+                }
+            }
+            TickOutcome::RunEnded => {
+                self.announce_summary();
+                // Outside manual mode, running out of events is a normal ending, and a notice would cover the
+                // result.
+                if self.run.read().world().is_manual() {
+                    self.notice = Some(Notice::run_ended(self.environment.lang, &self.run.read()));
+                }
+            }
+            TickOutcome::Advanced | TickOutcome::Idle => {}
+        }
+        outcome
+    }
+
+    /// Takes the session's pending notifications and formats them as one message.
+    pub(super) fn take_notifications(&self) -> Option<String> {
+        let events = self.run.handle.write(Session::drain_events);
+        let messages: Vec<String> = events.iter().map(|event| event.message(self.environment.lang)).collect();
+        (!messages.is_empty()).then(|| messages.join(" · "))
+    }
+
+    pub(super) fn announce_step(&mut self) {
+        self.live_region.announce_step(&self.run.read(), self.environment.lang);
+    }
+
+    fn announce_summary(&mut self) {
+        self.live_region.announce_summary(&self.run.read(), self.environment.lang);
+    }
+}

@@ -1,0 +1,164 @@
+//! The commands that an embedding page may send, and the state that it receives. Only embeds load this code.
+//!
+//! A command is a verb and its arguments, separated by spaces. Times are microseconds. `static/fault-scope.js`
+//! presents commands as methods and derives its events from changes of the state.
+
+use faultscope_framework::analysis::verdict::PropertyResult;
+use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind};
+use faultscope_framework::render::export::property_kind_name;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_sim::{Action, Property};
+use serde_json::{Value, json};
+
+use super::Controller;
+use super::embed::MAX_SEEK_STEPS;
+use super::publish::Cause;
+use crate::effect::Effect;
+use crate::intent::{Intent, LessonIntent};
+use crate::lesson::LessonState;
+use crate::strings;
+
+/// Runs a command. Returns its outcome, with a localised error, and what the page must do.
+pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
+    let before = controller.snapshot();
+    let result = run(controller, command);
+    controller.publish(&before, Cause::Request);
+    (result, controller.take_effects())
+}
+
+fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
+    let lang = controller.environment.lang;
+    let invalid = || strings::INVALID_COMMAND.fill(lang, &[("command", command)]);
+    let (verb, argument) = command.split_once(' ').unwrap_or((command, ""));
+    let number = || argument.parse::<u64>().map_err(|_| invalid());
+    let step_count = controller.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
+    let intent = match verb {
+        "play" | "pause" if controller.player.playback.is_playing() == (verb == "play") => return Ok(()),
+        "play" | "pause" => Intent::TogglePlay,
+        "next" if step_count.is_some() => Intent::Lesson(LessonIntent::Next),
+        "previous" if step_count.is_some() => Intent::Lesson(LessonIntent::Back),
+        "next" => Intent::StepForward,
+        "previous" => Intent::StepBack,
+        "reset" => Intent::Restart,
+        "speed" => Intent::Speed(argument.parse().map_err(|_| invalid())?),
+        "choose" => Intent::Lesson(LessonIntent::Choose(number()? as usize)),
+        "lesson-step" if (1..=step_count.unwrap_or(0)).contains(&number()?) => {
+            Intent::Lesson(LessonIntent::GoTo(number()? as usize - 1))
+        }
+        "skip" => Intent::Lesson(LessonIntent::Skip),
+        "act" => {
+            let action = Action::parse(argument).map_err(|kind| describe_syntax_error_kind(&kind, lang))?;
+            // Try the action on a fork first, since `on_intent` would report a rejection only in a notice.
+            controller.run.read().fork().apply_action(action.clone()).map_err(|error| error.message(lang))?;
+            Intent::Act(action)
+        }
+        "step" | "time" => {
+            let target = number()?;
+            return seek(controller, |session| {
+                if verb == "time" {
+                    return session.advance(target, MAX_SEEK_STEPS);
+                }
+                session.play_ahead(u64::MAX, target.saturating_sub(session.len()).min(MAX_SEEK_STEPS));
+                session.seek_step(target);
+                session.step() == target
+            });
+        }
+        "restore" => {
+            let (spec, position) = parse_position(argument).ok_or_else(invalid)?;
+            if controller.run.read().spec_without_cursor().to_string() != spec {
+                let mut session = faultscope_labs::open(spec).map_err(|error| error.message(lang))?;
+                session.set_custom_names(controller.run.read().custom_names().to_vec());
+                controller.run.edit(|current| *current = session);
+            }
+            return seek(controller, |session| session.go_to(position, u64::MAX));
+        }
+        "start" | "end" | "loop" => return set_clip(controller, verb, number()?),
+        _ => return Err(invalid()),
+    };
+    controller.on_intent(intent);
+    match &controller.lesson.state {
+        LessonState::Failed(reason) => Err(reason.clone()),
+        _ => Ok(()),
+    }
+}
+
+/// Parses `SPEC STEP TIME`.
+fn parse_position(argument: &str) -> Option<(&str, CursorPosition)> {
+    let (rest, now_us) = argument.rsplit_once(' ')?;
+    let (spec, step) = rest.rsplit_once(' ')?;
+    Some((spec, CursorPosition { step: step.parse().ok()?, now_us: now_us.parse().ok()? }))
+}
+
+/// Pauses and moves the cursor. `move_cursor` returns whether it reached its target.
+fn seek(controller: &mut Controller, move_cursor: impl FnOnce(&mut Session) -> bool) -> Result<(), String> {
+    controller.skip_animation();
+    let has_arrived = controller.run.edit(move_cursor);
+    controller.hide_future();
+    let notice = controller.notice.take();
+    controller.on_cursor_moved(notice);
+    let step = controller.run.read().step().to_string();
+    if has_arrived {
+        Ok(())
+    } else {
+        Err(strings::SEEK_STOPPED.fill(controller.environment.lang, &[("step", &step)]))
+    }
+}
+
+fn set_clip(controller: &mut Controller, verb: &str, value: u64) -> Result<(), String> {
+    let Some(clip) = &mut controller.clip else { return Ok(()) };
+    match verb {
+        "start" => {
+            clip.start_us = Some(value);
+            return seek(controller, |session| session.advance(value, MAX_SEEK_STEPS));
+        }
+        "end" => clip.end_us = Some(value),
+        _ => {
+            clip.is_looping = value != 0;
+            // Most runs never end, so loop over the span that opening simulates.
+            clip.end_us.get_or_insert(controller.run.read().end_us());
+        }
+    }
+    Ok(())
+}
+
+/// Returns the state that the embedding page receives, as JSON.
+pub fn state(controller: &Controller) -> String {
+    let lang = controller.environment.lang;
+    let (session, lesson) = (controller.run.read(), controller.lesson.state.lesson());
+    let is_run_over =
+        session.step() == session.len() && !controller.player.playback.is_playing() && session.is_over();
+    let verdicts = session.state().properties.iter().map(|property| verdict(&session, property, lang));
+    json!({
+        "run": session.spec_without_cursor().to_string(),
+        "step": session.step(),
+        "timeUs": session.now_us(),
+        "paused": !controller.player.playback.is_playing(),
+        "ended": lesson.map_or_else(|| is_run_over || controller.has_clip_ended(), LessonProgress::has_ended),
+        "speed": controller.player.is_speed_chosen.then_some(controller.player.speed),
+        "verdicts": verdicts.collect::<Value>(),
+        "lesson": lesson.map(|lesson| json!({
+            "step": lesson.position() + 1,
+            "count": lesson.lesson().steps.len(),
+            "text": lesson.narration(lang),
+            "isAnimating": lesson.is_in_transition(),
+            "choice": lesson.choice(),
+            "isGoalReached": lesson.goal().is_some_and(|(_, status)| status.is_achieved()),
+        })),
+    })
+    .to_string()
+}
+
+/// Returns a property's verdict at the cursor, using the same names as `faultscope run --json`.
+fn verdict(session: &Session, property: &Property, lang: Lang) -> Value {
+    let is_over = session.step() == session.len() && !session.run().has_pending_action();
+    let context = (session.variant(), session.settings());
+    let result = PropertyResult::new(context, property, session.state(), session.now_us(), is_over);
+    json!({
+        "property": result.id,
+        "mode": property_kind_name(result.mode),
+        "verdict": result.verdict.name(result.mode),
+        "violated": result.is_violated(),
+        "finding": session.describe_violation(property, lang),
+    })
+}

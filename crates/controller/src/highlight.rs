@@ -1,0 +1,124 @@
+//! Cross-view highlighting of the nodes or messages that a lesson or legend entry refers to. They are outlined
+//! in the diagram and marked in the log; the space-time diagram fades all other lines.
+
+use std::rc::Rc;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::appearance::LegendSymbol;
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Shape, Style};
+
+/// The opacity of the lines in the space-time diagram that are not highlighted.
+const DIMMED_OPACITY: f32 = 0.2;
+/// The distance from a node or message to the middle of its outline, in pixels.
+const OUTLINE_OFFSET_PX: f64 = 4.0;
+
+/// The item to highlight.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Highlight {
+    /// No item.
+    #[default]
+    Nothing,
+    /// One node.
+    Node(NodeId),
+    /// All messages with this colour index.
+    MessageKind(u8),
+    /// All nodes that show this legend symbol.
+    Symbol(LegendSymbol),
+}
+
+/// A [`Highlight`] resolved against the run at its cursor.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ResolvedHighlight {
+    /// The highlighted nodes, or `None` for all.
+    nodes: Option<Rc<[NodeId]>>,
+    /// The colour index of the highlighted messages, or `None` for all.
+    kind: Option<u8>,
+}
+
+impl ResolvedHighlight {
+    /// Resolves a highlight at the session's cursor.
+    pub fn resolve(highlight: Highlight, session: &Session) -> Self {
+        let nodes = match highlight {
+            Highlight::Nothing | Highlight::MessageKind(_) => None,
+            Highlight::Node(node) => Some(Rc::from([node])),
+            Highlight::Symbol(symbol) => {
+                let lang = faultscope_framework::lab::i18n::Lang::En;
+                let has_symbol = |node: &&faultscope_sim::Node| {
+                    symbol.appears_in(&session.variant().appearance(session.world(), node, lang))
+                };
+                let nodes: Rc<[NodeId]> =
+                    session.world().nodes().filter(has_symbol).map(|node| node.id).collect();
+                // Highlighting every node would convey nothing.
+                (nodes.len() < session.world().nodes().count()).then_some(nodes)
+            }
+        };
+        Self { nodes, kind: if let Highlight::MessageKind(kind) = highlight { Some(kind) } else { None } }
+    }
+
+    /// Highlights the nodes that a lesson step is about.
+    pub fn highlighted_nodes(nodes: &[NodeId]) -> Self {
+        Self { nodes: (!nodes.is_empty()).then(|| Rc::from(nodes)), kind: None }
+    }
+
+    /// Returns whether a node is highlighted.
+    pub(crate) fn has_node(&self, node: NodeId) -> bool {
+        self.nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
+    }
+
+    /// Returns whether a message has the highlighted colour and at least one highlighted endpoint.
+    pub(crate) fn has_message(&self, from: NodeId, to: NodeId, color: u8) -> bool {
+        self.kind.is_none_or(|kind| kind == color) && (self.has_node(from) || self.has_node(to))
+    }
+
+    /// Returns whether a log line is highlighted.
+    pub fn has_line(&self, node: Option<NodeId>, color: Option<u8>) -> bool {
+        self.kind.is_none_or(|kind| Some(kind) == color) && node.is_none_or(|node| self.has_node(node))
+    }
+
+    /// Outlines the highlighted nodes or messages in the diagram of `session`.
+    pub fn outline(&self, scene: &mut Scene, session: &Session) {
+        let nodes = self.nodes.iter().flat_map(|nodes| nodes.iter()).map(|node| HitTarget::Node(node.code()));
+        let messages = self.kind.into_iter().flat_map(|ink| {
+            let has_ink = move |name| session.lab().message_kind(name).is_some_and(|kind| kind.ink == ink);
+            let in_flight = session.world().messages_in_flight();
+            in_flight
+                .filter(move |flight| has_ink(flight.body.name()))
+                .map(|flight| HitTarget::Message(flight.id))
+        });
+        for target in nodes.chain(messages) {
+            let Some(body) = scene.body_of(target) else { continue };
+            let is_box = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
+            let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
+            let outline = body.inflated(OUTLINE_OFFSET_PX);
+            let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
+            // The outline lies under labels, so that it covers no text.
+            let style = Style::stroke(ColorToken::Accent, 7.0).faded(0.45);
+            scene.pen(Layer::Links, HitTarget::None).rect(outline, corner, style);
+        }
+    }
+
+    /// Fades everything that is not highlighted in a space-time diagram, except for text. `message` maps a
+    /// message id to its sender, receiver and name.
+    pub fn dim_others(
+        &self,
+        scene: &mut Scene,
+        lab: &Lab,
+        message: impl Fn(u64) -> Option<(NodeId, NodeId, &'static str)>,
+    ) {
+        if self.nodes.is_none() && self.kind.is_none() {
+            return;
+        }
+        scene.dim(DIMMED_OPACITY, |subject| match subject {
+            HitTarget::Node(code) | HitTarget::Part { node: code, .. } => {
+                NodeId::from_code(code).is_none_or(|node| self.has_node(node))
+            }
+            HitTarget::Message(id) => message(id).is_none_or(|(from, to, name)| {
+                self.has_message(from, to, lab.message_kind(name).map_or(0, |kind| kind.ink))
+            }),
+            HitTarget::Link(..) => false,
+            _ => true,
+        });
+    }
+}

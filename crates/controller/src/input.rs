@@ -1,0 +1,59 @@
+//! What the controller learns from outside: events, and facts about the browser.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_sim::{Action, NodePosition};
+
+use crate::intent::{Intent, Selection};
+use crate::progress::CompletedLessons;
+use crate::shortcuts::Shortcut;
+
+/// An event that the controller handles.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Input {
+    /// A request from a component.
+    Intent(Intent),
+    /// A key press, whose intent depends on the state.
+    Shortcut(Shortcut),
+    /// A click or tap on the diagram.
+    Tap(Selection),
+    /// A line drawn across the diagram, with the partition that it makes, if any.
+    Cut(Option<Action>),
+    /// The end of a node's drag.
+    NodeDropped(NodePosition),
+    /// The answer to [`Effect::Nudge`](crate::Effect::Nudge).
+    NodeNudged(NodePosition),
+    /// The user closed the notice.
+    DismissNotice,
+    /// An animation frame, with its timestamp in milliseconds. This is the controller's only source of time.
+    Frame(f64),
+    /// [`Environment::is_hidden`] has changed.
+    VisibilityChanged,
+    /// The panels must re-render, because the delay of [`Effect::ScheduleRefresh`](crate::Effect::ScheduleRefresh)
+    /// has passed or their size has changed.
+    RefreshPanels,
+    /// The id of a lesson and its text, or the path of the file that could not be fetched.
+    LessonLoaded(&'static str, Result<String, String>),
+    /// The code of an embed's script API failed to load, with this message.
+    ScriptApiFailed(String),
+}
+
+/// The facts about the browser and the user's device that the controller depends on.
+#[derive(Clone, Debug, Default)]
+pub struct Environment {
+    /// The language of notices and announcements.
+    pub lang: Lang,
+    /// Whether the page is in another site's frame. Read only when the controller is created.
+    pub is_embedded: bool,
+    /// Whether the user last chose the *Inspect* view. Read only when the controller is created.
+    pub prefers_inspect: bool,
+    /// Whether the page has the phone layout.
+    pub is_phone: bool,
+    /// Whether the tab is hidden or the embed is out of view, which suspends playback.
+    pub is_hidden: bool,
+    /// Whether transitions jump to their end.
+    pub prefers_reduced_motion: bool,
+    /// The URL parameters for the lanes of the space-time diagram.
+    pub lane_params: Vec<String>,
+    /// The lessons that the user has completed on this device.
+    pub completed_lessons: CompletedLessons,
+}

@@ -1,0 +1,253 @@
+//! User intents. Every click, key press and gesture becomes an [`Intent`], and all are handled in one place.
+
+use std::any::Any;
+use std::rc::Rc;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
+use faultscope_sim::{Action, ScheduledAction};
+
+use crate::highlight::Highlight;
+use crate::view::panes::Pane;
+use crate::view_mode::ViewMode;
+
+/// The item selected in the diagram, a lane or a list.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Selection {
+    /// No item.
+    #[default]
+    Nothing,
+    /// A node.
+    Node(NodeId),
+    /// An in-flight message, by id.
+    Message(u64),
+}
+
+/// The user's theme preference.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ThemeChoice {
+    /// Follows the system colour scheme.
+    #[default]
+    System,
+    /// Always light.
+    Light,
+    /// Always dark.
+    Dark,
+}
+
+/// A user request to the lab page.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Intent {
+    /// Starts or pauses playback. In a lesson, plays the next step unless a goal is open.
+    TogglePlay,
+    /// Pauses playback.
+    Pause,
+    /// Moves the cursor one step forward.
+    StepForward,
+    /// Moves the cursor one step back.
+    StepBack,
+    /// Moves the cursor to a step.
+    SeekStep(u64),
+    /// Moves the cursor to a virtual time, in microseconds.
+    SeekTime(u64),
+    /// Runs to the next matching event.
+    RunTo(Breakpoint),
+    /// Rewinds to the previous matching event.
+    RewindTo(Breakpoint),
+    /// Runs until a condition given as text.
+    RunUntil(String),
+    /// Injects random faults from the cursor onwards.
+    RandomFaults(RandomFaults),
+    /// Switches to, renames or deletes a branch.
+    Branch(BranchIntent),
+    /// Sets the speed to 10^(n/100) times real time: -300 is 1/1000 and 100 is 10x.
+    Speed(i32),
+    /// Applies an action at the cursor.
+    Act(Action),
+    /// Applies actions at the cursor and starts playback, so that their effect is seen.
+    ActAndPlay(Vec<Action>),
+    /// Replaces the run's actions.
+    ReplaceActions(Vec<ScheduledAction>),
+    /// Undoes the last action.
+    Undo,
+    /// Redoes the last undone action.
+    Redo,
+    /// Changes or clears the selection.
+    Select(Selection),
+    /// Selects an item mentioned elsewhere without opening its popover.
+    SelectWithoutPopover(Selection),
+    /// Resets one node, or all nodes, to the default position.
+    ResetPosition(Option<NodeId>),
+    /// Selects the fault tool that the next click or drag applies.
+    Tool(Option<Tool>),
+    /// Opens another variant from the start, keeping the seed and any actions that still apply.
+    Variant(&'static str),
+    /// Changes a setting, given as key and value, and restarts with the same actions.
+    Setting(&'static str, String),
+    /// Changes a setting, given as key and value, and keeps the actions and the cursor's time.
+    AdjustSetting(&'static str, String),
+    /// Changes the seed.
+    Seed(u64),
+    /// Opens a run spec.
+    Open(String),
+    /// Opens the dialog that checks a history, or closes it.
+    History(Option<HistoryInput>),
+    /// Restarts with the same settings and seed but no actions.
+    StartOver,
+    /// Returns an embed to the start of its run, clip or lesson.
+    Restart,
+    /// Opens or closes the lesson recorder.
+    Record(bool),
+    /// Shows the names that the author has entered in the recorder.
+    NodeNames(Vec<NodeName>),
+    /// Plays a recorded lesson, given as text, and returns to the recorder afterwards.
+    PreviewLesson(String),
+    /// Sets or clears the lesson name in the document title.
+    Title(Option<String>),
+    /// Changes the language.
+    Lang(Lang),
+    /// Changes the theme.
+    Theme(ThemeChoice),
+    /// Changes the set of visible panels.
+    SetViewMode(ViewMode),
+    /// Opens an overlay, or closes the current one.
+    Overlay(Option<Overlay>),
+    /// Updates the URL and the timeline after the space-time lanes were rearranged or a timeline drag ended.
+    ViewChanged,
+    /// Selects the panel shown below the diagram on a phone.
+    Tab(Tab),
+    /// Opens or navigates a lesson.
+    Lesson(LessonIntent),
+    /// Opens a run spec and animates it up to its cursor.
+    OpenAndPlay(String),
+    /// Opens a run spec of the same lab at its cursor, or plays it from the start if it has none.
+    ShowRun(String),
+    /// Highlights an item wherever it appears, or clears the highlight.
+    Highlight(Highlight),
+    /// Marks the steps cited by an explanation in the space-time diagram.
+    MarkSteps(Vec<u64>),
+    /// Collapses or expands a side pane.
+    TogglePane(Pane),
+    /// Reports that a lazy panel has loaded, which may change the layout.
+    PanelLoaded,
+    /// Starts or ends a side-by-side comparison.
+    Compare(Option<ComparisonSpec>),
+}
+
+/// The source of a history to check.
+#[derive(Clone, Debug, PartialEq)]
+pub enum HistoryInput {
+    /// A chosen or dropped file, as the browser's `File`.
+    File(ErasedValue),
+    /// A run, as a `SessionHandle`, and the id of the property that supplies its history.
+    Run(ErasedValue, &'static str),
+}
+
+/// A value that is compared by identity. Its type is erased to keep browser types out of this crate, and
+/// sessions out of the initial chunk.
+#[derive(Clone, Debug)]
+pub struct ErasedValue(pub Rc<dyn Any>);
+
+impl PartialEq for ErasedValue {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// A lesson navigation request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonIntent {
+    /// Opens the lab's lesson with this id, or the walkthrough of its variant's counterexample.
+    Open(&'static str),
+    /// Plays a solution to the goal.
+    Solve,
+    /// Gives up and reveals the hidden diagram.
+    RevealDiagram,
+    /// Plays to the next step, or ends the lesson after the last one.
+    Next,
+    /// Replays the current step.
+    Replay,
+    /// Plays the step with this zero-based index.
+    GoTo(usize),
+    /// Skips the animation.
+    Skip,
+    /// Returns to the previous step, or leaves the lesson from the first one.
+    Back,
+    /// Chooses an answer by index and checks it.
+    Choose(usize),
+    /// Reveals the answers.
+    RevealAnswers,
+    /// Leaves the lesson and keeps the run.
+    Leave,
+}
+
+/// An operation on a branch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BranchIntent {
+    /// Makes the branch current.
+    Switch(BranchId),
+    /// Renames the branch. An empty string clears the name.
+    Rename(BranchId, String),
+    /// Deletes the branch.
+    Delete(BranchId),
+}
+
+/// A fault injection tool.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tool {
+    /// Partitions the network along a drawn line.
+    Cut,
+    /// Crashes or restarts the clicked node.
+    Crash,
+    /// Pauses or resumes the clicked node.
+    Pause,
+    /// Drops the clicked message.
+    Drop,
+}
+
+/// A dialog displayed over the page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Overlay {
+    /// The settings of the variant, the network and the disks.
+    Settings,
+    /// The forms for all fault types.
+    Faults,
+    /// The search for a counterexample.
+    Search,
+    /// The lab's experiments, with the index of the selected one.
+    Experiments(u8),
+    /// The branches of the run.
+    Branches,
+    /// The choice of a run to compare with.
+    Compare,
+    /// The form for a run-until condition.
+    RunUntil,
+    /// The keyboard shortcuts.
+    Shortcuts,
+    /// The diagram's legend.
+    Legend,
+    /// The links, embed snippets and downloads for sharing the run.
+    Share,
+    /// The variants, on a narrow screen.
+    Variants,
+    /// The actions for the selection, as a sheet that takes the focus.
+    Actions,
+}
+
+/// A tab of the phone layout.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tab {
+    /// The lesson, or the lab's introduction.
+    #[default]
+    Lesson,
+    /// The state of a node.
+    Inspect,
+    /// The properties and their verdicts.
+    Verdicts,
+    /// The event log.
+    Log,
+    /// The space-time diagram, the speed slider and the run-to buttons.
+    Timeline,
+}

@@ -1,0 +1,123 @@
+//! The lesson state, which the lab page owns and the lesson panel displays.
+
+use std::rc::Rc;
+
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+
+use crate::intent::LessonIntent;
+use crate::session_handle::SessionHandle;
+
+/// The URL parameter for the open lesson recorder.
+pub(crate) const RECORDER_PARAM: &str = "record";
+
+/// The content of the lesson panel.
+#[derive(Clone, Default)]
+pub enum LessonState {
+    /// No lesson is open, so the lab's introduction is shown.
+    #[default]
+    About,
+    /// A lesson is being fetched, with the step requested by the URL, if any.
+    Loading(&'static LessonSource, Option<usize>),
+    /// A lesson failed with this message.
+    Failed(String),
+    /// A lesson is open.
+    Open(Rc<LessonProgress>),
+}
+
+impl PartialEq for LessonState {
+    /// Compares open lessons by pointer, since mutating a shared lesson clones it.
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::About, Self::About) => true,
+            (Self::Loading(a, _), Self::Loading(b, _)) => a.id == b.id,
+            (Self::Failed(a), Self::Failed(b)) => a == b,
+            (Self::Open(a), Self::Open(b)) => Rc::ptr_eq(a, b),
+            _ => false,
+        }
+    }
+}
+
+impl LessonState {
+    /// Returns the open lesson.
+    pub fn lesson(&self) -> Option<&LessonProgress> {
+        match self {
+            Self::Open(lesson) => Some(lesson),
+            _ => None,
+        }
+    }
+
+    /// Returns the open lesson, unless it has ended.
+    pub fn active(&self) -> Option<&LessonProgress> {
+        self.lesson().filter(|lesson| !lesson.has_ended())
+    }
+
+    /// Returns whether the lesson has a goal that is neither achieved nor past its time limit.
+    pub(crate) fn is_attempting_goal(&self) -> bool {
+        let goal = self.active().and_then(LessonProgress::goal);
+        goal.is_some_and(|(_, status)| !status.is_achieved() && !status.is_expired)
+    }
+
+    /// Returns the play button's effect on the lesson, or `None` if it should start ordinary playback.
+    pub(crate) fn play_intent(&self) -> Option<LessonIntent> {
+        let lesson = self.active().filter(|lesson| !lesson.has_open_goal())?;
+        Some(if lesson.is_question_open() { LessonIntent::RevealAnswers } else { LessonIntent::Next })
+    }
+
+    /// Returns the open lesson mutably, cloning it if it is shared.
+    pub(crate) fn lesson_mut(&mut self) -> Option<&mut LessonProgress> {
+        match self {
+            Self::Open(lesson) => Some(Rc::make_mut(lesson)),
+            _ => None,
+        }
+    }
+
+    /// Returns the URL parameter for the lesson and its step.
+    pub(crate) fn url_param(&self) -> Option<String> {
+        match self {
+            Self::Loading(source, step) => {
+                step.map(|step| LessonProgress::format_link_token(source.id, step))
+            }
+            Self::Open(lesson) => Some(lesson.link_token()),
+            Self::About | Self::Failed(_) => None,
+        }
+    }
+
+    /// Returns the title of the lesson that is loading or in progress.
+    pub fn title(&self, lang: Lang) -> Option<String> {
+        match self {
+            Self::Loading(source, _) => Some(source.title.get(lang).to_owned()),
+            Self::Open(lesson) if !lesson.has_ended() => {
+                Some(lesson.interpolate(&lesson.lesson().title, lang))
+            }
+            _ => None,
+        }
+    }
+
+    /// Re-evaluates the goal after the run changed. While a question is open, hides verdicts and steps past
+    /// the cursor.
+    pub(crate) fn sync(&mut self, handle: &SessionHandle) {
+        let is_asking = self.lesson().is_some_and(LessonProgress::is_question_open);
+        handle.write(|session| session.hide_verdicts(is_asking));
+        let Some(lesson) = self.lesson() else { return };
+        if is_asking {
+            handle.write(faultscope_framework::run::session::Session::discard_future);
+        }
+        if lesson.has_open_goal() {
+            let session = handle.read();
+            self.lesson_mut().into_iter().for_each(|lesson| lesson.update_goal_status(&session));
+        }
+    }
+}
+
+/// The origin of the open lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonOrigin {
+    /// It is part of Faultscope.
+    BuiltIn,
+    /// A link, a file or the embedding page supplied it.
+    User,
+    /// It is the preview of a recording.
+    Recorder,
+}

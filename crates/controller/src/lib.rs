@@ -1,0 +1,34 @@
+//! The state and logic of the web app, without Yew or a browser, so that they can be tested natively.
+//!
+//! A [`Controller`] holds the state of the lab page. Like a protocol, it does no I/O and reads no clock: it
+//! takes an [`Input`], which is usually an [`intent::Intent`], and returns [`Effect`]s. The page performs them
+//! and renders the state. [`view`] has the calculations behind individual components, and [`worker`] the web
+//! worker's requests and their handlers.
+
+pub mod actions;
+pub mod comparison;
+mod controller;
+mod effect;
+pub mod highlight;
+mod input;
+pub mod intent;
+pub mod layout;
+pub mod lesson;
+pub mod live_region;
+pub mod notice;
+mod panel_params;
+pub mod progress;
+pub mod reopen;
+pub mod session_handle;
+pub mod shortcuts;
+pub mod site_content;
+pub mod speed;
+pub mod strings;
+pub mod url;
+pub mod view;
+pub mod view_mode;
+pub mod worker;
+
+pub use controller::{Controller, SelectionState, script_api};
+pub use effect::Effect;
+pub use input::{Environment, Input};

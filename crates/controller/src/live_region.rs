@@ -1,0 +1,149 @@
+//! Screen reader announcements, made through one ARIA live region.
+//!
+//! Slow playback announces a step whenever there is time to hear it. Fast playback is silent and is
+//! summarised when it stops.
+
+use std::cell::RefCell;
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::{format_thousands, format_time};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{MonitorStatus, Property, PropertyKind, StepKind};
+
+use crate::strings;
+
+/// The minimum wall-clock time between announcements.
+const MIN_INTERVAL_MS: f64 = 2_500.0;
+/// The maximum number of steps between announcements. Faster playback is not announced.
+const MAX_STEPS_PER_ANNOUNCEMENT: u64 = 3;
+/// The maximum number of violated properties named in a summary.
+const MAX_NAMED_VIOLATIONS: usize = 3;
+
+/// The current announcement and its throttling state.
+#[derive(Default)]
+pub struct LiveRegion {
+    text: String,
+    /// The step at which playback started.
+    start_step: u64,
+    /// The wall-clock time in milliseconds and the step of the last announcement during playback.
+    last_announcement: Option<(f64, u64)>,
+    /// The status line, with the fingerprint and language that it describes.
+    status: RefCell<(Option<(u64, Lang)>, String)>,
+}
+
+impl LiveRegion {
+    /// Returns the current announcement.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Describes the step at the cursor for the status line. That replays part of the run, so the text is kept
+    /// until the step changes.
+    pub fn status(&self, session: &Session, lang: Lang) -> String {
+        let (key, mut status) = (Some((session.world().fingerprint(), lang)), self.status.borrow_mut());
+        if status.0 != key {
+            *status = (key, describe_step(session, lang));
+        }
+        status.1.clone()
+    }
+
+    /// Clears all state when another run is opened.
+    pub(crate) fn reset(&mut self) {
+        *self = Self::default();
+    }
+
+    /// Records the start of playback.
+    pub(crate) fn on_playback_start(&mut self, step: u64) {
+        self.text.clear();
+        self.start_step = step;
+        self.last_announcement = None;
+    }
+
+    /// Announces the current step during playback, if there was time to hear the previous one.
+    pub(crate) fn announce_throttled(&mut self, session: &Session, now_ms: f64, lang: Lang) {
+        let step = session.step();
+        let (since_ms, previous_step) = self.last_announcement.unwrap_or((now_ms, step));
+        if self.last_announcement.is_some() && now_ms - since_ms < MIN_INTERVAL_MS {
+            return;
+        }
+        self.last_announcement = Some((now_ms, step));
+        if (1..=MAX_STEPS_PER_ANNOUNCEMENT).contains(&(step - previous_step.min(step))) {
+            self.text = describe_step(session, lang);
+        }
+    }
+
+    /// Announces the step at the cursor.
+    pub(crate) fn announce_step(&mut self, session: &Session, lang: Lang) {
+        self.text = describe_step(session, lang);
+    }
+
+    /// Summarises the playback that just stopped.
+    pub(crate) fn announce_summary(&mut self, session: &Session, lang: Lang) {
+        let step = session.step();
+        let steps = step.saturating_sub(self.start_step);
+        self.text = describe_step(session, lang);
+        if steps > MAX_STEPS_PER_ANNOUNCEMENT {
+            let count = format_thousands(steps);
+            let summary = strings::ANNOUNCE_SUMMARY.fill(
+                lang,
+                &[("count", &count), ("what", &describe_events_since(session, self.start_step, lang))],
+            );
+            self.text = format!("{summary} {}", self.text);
+        }
+    }
+}
+
+/// Describes the step at the cursor and any violations it caused.
+fn describe_step(session: &Session, lang: Lang) -> String {
+    let step = session.step();
+    let Some(row) = session.rows(step, step, lang).pop().filter(|_| step > 0) else {
+        return strings::ANNOUNCE_START.get(lang).to_owned();
+    };
+    let actor = row.node.map(|node| session.node_name(node, lang) + " ").unwrap_or_default();
+    let (number, time) = (step.to_string(), format_time(row.at_us));
+    let parts = [("step", number.as_str()), ("time", &time), ("node", &actor), ("text", &row.description)];
+    let description = strings::ANNOUNCE_STEP.fill(lang, &parts);
+    let violations = format_violations(session, step, step, lang);
+    if violations.is_empty() {
+        description
+    } else {
+        strings::ANNOUNCE_VIOLATING_STEP.fill(lang, &[("step", &description), ("what", &violations)])
+    }
+}
+
+/// Describes the deliveries, losses, crashes and violations after `start_step`, up to the cursor.
+fn describe_events_since(session: &Session, start_step: u64, lang: Lang) -> String {
+    let entries =
+        session.run().index().iter().skip(start_step as usize).take((session.step() - start_step) as usize);
+    let mut counts = [(StepKind::Deliver, 0_u64), (StepKind::Lost, 0), (StepKind::Crash, 0)];
+    for kind in entries.map(|entry| entry.kind) {
+        if let Some((_, count)) = counts.iter_mut().find(|(counted, _)| *counted == kind) {
+            *count += 1;
+        }
+    }
+    let templates = [strings::ANNOUNCE_DELIVERED, strings::ANNOUNCE_LOST, strings::ANNOUNCE_CRASHES];
+    let mut parts: Vec<String> = counts
+        .iter()
+        .zip(templates)
+        .filter(|((_, count), _)| *count > 0)
+        .map(|((_, count), text)| text.fill(lang, &[("count", &format_thousands(*count))]))
+        .collect();
+    let violations = format_violations(session, start_step + 1, session.step(), lang);
+    if !violations.is_empty() {
+        parts.push(strings::ANNOUNCE_VIOLATIONS.fill(lang, &[("what", &violations)]));
+    }
+    parts.join(strings::LIST_SEPARATOR.get(lang))
+}
+
+/// Describes how invariants were violated in steps `first..=last`.
+fn format_violations(session: &Session, first: u64, last: u64, lang: Lang) -> String {
+    let is_violated = |property: &&Property| {
+        !session.hides_verdicts()
+            && property.kind == PropertyKind::Always
+            && matches!(property.status, MonitorStatus::Triggered { step, .. } if (first..=last).contains(&step))
+    };
+    let violated = session.properties().iter().filter(is_violated).take(MAX_NAMED_VIOLATIONS);
+    let sentences: Vec<String> =
+        violated.filter_map(|property| session.describe_violation(property, lang)).collect();
+    sentences.join(strings::CLAUSE_SEPARATOR.get(lang))
+}

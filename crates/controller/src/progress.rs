@@ -1,0 +1,60 @@
+//! The record of completed lessons.
+
+use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_labs::LabSummary;
+
+/// A set of lessons in its stored form: `LAB/LESSON` entries, separated by spaces.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CompletedLessons(pub String);
+
+impl CompletedLessons {
+    /// Returns whether a lesson is in the set, under any of its ids.
+    pub fn contains(&self, lab: &Lab, lesson: &str) -> bool {
+        let mut entries = self.0.split_ascii_whitespace().filter_map(|entry| entry.split_once('/'));
+        entries.any(|(lab_id, id)| lab_id == lab.id && lab.current_lesson_id(id) == lesson)
+    }
+
+    /// Adds a lesson. Returns whether it is new.
+    pub fn insert(&mut self, lab: &Lab, lesson: &str) -> bool {
+        let is_new = !self.contains(lab, lesson);
+        if is_new {
+            self.0 = format!("{} {}/{lesson}", self.0, lab.id).trim().to_owned();
+        }
+        is_new
+    }
+
+    /// Returns the number of completed lessons in a lab.
+    pub fn count(&self, lab: &LabSummary) -> usize {
+        let is_in_lab = |entry: &&str| entry.split_once('/').is_some_and(|(id, _)| id == lab.id);
+        // The stored list may include lessons that have since been removed.
+        self.0.split_ascii_whitespace().filter(is_in_lab).count().min(lab.lesson_count)
+    }
+
+    /// Returns the lesson that a lab's introduction offers: the first uncompleted one, or else the first.
+    pub fn suggestion(&self, lab: &'static Lab) -> Option<&'static LessonSource> {
+        lab.lessons.iter().find(|lesson| !self.contains(lab, lesson.id)).or(lab.lessons.first())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lesson_is_identified_by_lab_and_id() {
+        let [ring, lock] = ["ring", "lock"].map(|id| faultscope_labs::lab(id).unwrap());
+        let completed = CompletedLessons("ring/hot-key lock/lock-delay".to_owned());
+        assert!(completed.contains(ring, "hot-key") && completed.contains(lock, "lock-delay"));
+        assert!(!completed.contains(lock, "hot-key") && !completed.contains(ring, "hot"));
+        assert!(!CompletedLessons::default().contains(ring, "hot-key"));
+    }
+
+    #[test]
+    fn progress_follows_a_renamed_lesson_but_not_a_merged_one() {
+        let lock = faultscope_labs::lab("lock").unwrap();
+        let counts =
+            |entry: &str| CompletedLessons(entry.to_owned()).contains(lock, "lease-expires-during-pause");
+        assert!(counts("lock/two-holders"));
+        assert!(!counts("lock/ten-clients-pause"));
+    }
+}

@@ -1,0 +1,232 @@
+//! The lab page's key map.
+
+/// A command bound to a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shortcut {
+    /// Starts or pauses playback.
+    TogglePlay,
+    /// Seeks to the previous step.
+    StepBack,
+    /// Seeks to the next step.
+    StepForward,
+    /// Seeks to the start.
+    Start,
+    /// Seeks to the last simulated step.
+    End,
+    /// Lowers the playback speed.
+    Slower,
+    /// Raises the playback speed.
+    Faster,
+    /// Crashes or restarts the selected node, or selects the crash tool.
+    Crash,
+    /// Pauses or resumes the selected node, or selects the pause tool.
+    PauseNode,
+    /// Toggles the partition tool.
+    Cut,
+    /// Drops the selected message, or selects the drop tool.
+    Drop,
+    /// Deselects the current tool.
+    Select,
+    /// Heals all partitions.
+    Heal,
+    /// Opens the fault forms.
+    Faults,
+    /// Opens the counterexample search.
+    Search,
+    /// Opens the lab's experiments.
+    Experiments,
+    /// Opens the comparison dialog.
+    Compare,
+    /// Seeks to the inspected node's previous step.
+    NodeStepBack,
+    /// Seeks to the inspected node's next step.
+    NodeStepForward,
+    /// Opens the branch list.
+    Branches,
+    /// Opens the run-until dialog.
+    RunUntil,
+    /// Undoes the last edit.
+    Undo,
+    /// Redoes the last undone edit.
+    Redo,
+    /// Selects the next node.
+    NextNode,
+    /// Selects the previous node.
+    PreviousNode,
+    /// Selects the next in-flight message.
+    NextMessage,
+    /// Selects the previous in-flight message.
+    PreviousMessage,
+    /// Opens the actions for the selection.
+    Actions,
+    /// Moves the selected node by the given number of steps right and down.
+    Move(i8, i8),
+    /// Resets the selected node to its default position.
+    ResetPosition,
+    /// Resets all nodes to their default positions.
+    ResetAllPositions,
+    /// Toggles presentation mode.
+    Presentation,
+    /// Goes to the previous lesson step.
+    LessonBack,
+    /// Goes to the next lesson step. Bound to the key that presentation remotes send.
+    LessonNext,
+    /// Opens the list of shortcuts.
+    Help,
+    /// Closes the overlay, or clears the tool or selection.
+    Escape,
+}
+
+/// The modifiers of a pressed key.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Modifiers {
+    /// Control, or Command on a Mac.
+    pub command: bool,
+    /// Alt, or Option on a Mac.
+    pub alt: bool,
+    /// Shift.
+    pub shift: bool,
+}
+
+/// Returns the shortcut bound to a key and modifiers.
+pub fn lookup(name: &str, modifiers: Modifiers) -> Option<Shortcut> {
+    let Modifiers { command, alt, shift } = modifiers;
+    // Letters match in either case; named keys match exactly.
+    let name = if name.chars().count() == 1 { name.to_lowercase() } else { name.to_owned() };
+    match (name.as_str(), command, alt, shift) {
+        ("z", true, false, false) => Some(Shortcut::Undo),
+        ("z", true, false, true) | ("y", true, false, false) => Some(Shortcut::Redo),
+        (_, true, ..) | (_, _, true, _) => None,
+        (" ", _, _, false) => Some(Shortcut::TogglePlay),
+        ("ArrowLeft", _, _, false) => Some(Shortcut::StepBack),
+        ("ArrowRight", _, _, false) => Some(Shortcut::StepForward),
+        ("ArrowLeft", _, _, true) => Some(Shortcut::Move(-1, 0)),
+        ("ArrowRight", _, _, true) => Some(Shortcut::Move(1, 0)),
+        ("ArrowUp", _, _, true) => Some(Shortcut::Move(0, -1)),
+        ("ArrowDown", _, _, true) => Some(Shortcut::Move(0, 1)),
+        ("l", _, _, false) => Some(Shortcut::ResetPosition),
+        ("l", _, _, true) => Some(Shortcut::ResetAllPositions),
+        ("Home", _, _, false) => Some(Shortcut::Start),
+        ("End", _, _, false) => Some(Shortcut::End),
+        ("[", ..) => Some(Shortcut::Slower),
+        ("]", ..) => Some(Shortcut::Faster),
+        ("c", _, _, false) => Some(Shortcut::Crash),
+        ("p", _, _, false) => Some(Shortcut::PauseNode),
+        ("x", _, _, false) => Some(Shortcut::Cut),
+        ("d", _, _, false) => Some(Shortcut::Drop),
+        ("h", _, _, false) => Some(Shortcut::Heal),
+        ("f", _, _, false) => Some(Shortcut::Faults),
+        ("g", _, _, false) => Some(Shortcut::Branches),
+        ("r", _, _, false) => Some(Shortcut::RunUntil),
+        ("s", _, _, false) => Some(Shortcut::Search),
+        ("e", _, _, false) => Some(Shortcut::Experiments),
+        ("=", ..) => Some(Shortcut::Compare),
+        (",", _, _, false) => Some(Shortcut::NodeStepBack),
+        (".", _, _, false) => Some(Shortcut::NodeStepForward),
+        ("v", _, _, false) => Some(Shortcut::Select),
+        ("u", _, _, false) => Some(Shortcut::Undo),
+        ("u", _, _, true) => Some(Shortcut::Redo),
+        ("n", _, _, false) => Some(Shortcut::NextNode),
+        ("b", _, _, false) => Some(Shortcut::PreviousNode),
+        ("m", _, _, false) => Some(Shortcut::NextMessage),
+        ("m", _, _, true) => Some(Shortcut::PreviousMessage),
+        ("a", _, _, false) => Some(Shortcut::Actions),
+        ("w", _, _, false) => Some(Shortcut::Presentation),
+        ("PageUp", _, _, false) => Some(Shortcut::LessonBack),
+        ("PageDown", _, _, false) => Some(Shortcut::LessonNext),
+        ("?", ..) => Some(Shortcut::Help),
+        ("Escape", ..) => Some(Shortcut::Escape),
+        _ => None,
+    }
+}
+
+impl Shortcut {
+    /// Returns whether the shortcut works during an on-call exercise. The others would reveal or alter the
+    /// hidden system.
+    pub(crate) const fn is_available_on_call(self) -> bool {
+        matches!(
+            self,
+            Self::TogglePlay
+                | Self::StepBack
+                | Self::StepForward
+                | Self::Slower
+                | Self::Faster
+                | Self::Undo
+                | Self::Redo
+                | Self::Presentation
+                | Self::LessonBack
+                | Self::LessonNext
+                | Self::Help
+                | Self::Escape
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn assert_binding(chord: &str, expected: Option<Shortcut>) {
+        let mut parts: Vec<&str> = chord.split('-').collect();
+        let name = parts.pop().unwrap();
+        let has = |modifier| parts.contains(&modifier);
+        let modifiers = Modifiers { command: has("ctrl"), alt: has("alt"), shift: has("shift") };
+        assert_eq!(lookup(name, modifiers), expected, "{chord}");
+    }
+
+    #[test]
+    fn keys_map_to_shortcuts() {
+        for (chord, expected) in [
+            (" ", Shortcut::TogglePlay),
+            ("ArrowLeft", Shortcut::StepBack),
+            ("ArrowRight", Shortcut::StepForward),
+            ("Home", Shortcut::Start),
+            ("End", Shortcut::End),
+            ("[", Shortcut::Slower),
+            ("]", Shortcut::Faster),
+            ("c", Shortcut::Crash),
+            ("C", Shortcut::Crash),
+            ("p", Shortcut::PauseNode),
+            ("x", Shortcut::Cut),
+            ("d", Shortcut::Drop),
+            ("h", Shortcut::Heal),
+            ("v", Shortcut::Select),
+            ("u", Shortcut::Undo),
+            ("shift-U", Shortcut::Redo),
+            ("ctrl-z", Shortcut::Undo),
+            ("ctrl-shift-Z", Shortcut::Redo),
+            ("ctrl-y", Shortcut::Redo),
+            ("n", Shortcut::NextNode),
+            ("b", Shortcut::PreviousNode),
+            ("m", Shortcut::NextMessage),
+            ("shift-M", Shortcut::PreviousMessage),
+            ("a", Shortcut::Actions),
+            ("shift-ArrowUp", Shortcut::Move(0, -1)),
+            ("shift-ArrowRight", Shortcut::Move(1, 0)),
+            ("l", Shortcut::ResetPosition),
+            ("shift-L", Shortcut::ResetAllPositions),
+            ("w", Shortcut::Presentation),
+            ("PageDown", Shortcut::LessonNext),
+            ("shift-?", Shortcut::Help),
+            ("Escape", Shortcut::Escape),
+            ("=", Shortcut::Compare),
+            ("shift-=", Shortcut::Compare),
+            (",", Shortcut::NodeStepBack),
+            (".", Shortcut::NodeStepForward),
+        ] {
+            assert_binding(chord, Some(expected));
+        }
+    }
+
+    #[test]
+    fn browser_shortcuts_are_not_captured() {
+        for chord in
+            ["ctrl-c", "ctrl-p", "ctrl-x", "ctrl-d", "ctrl-h", "ctrl-n", "alt-ArrowLeft", "ctrl-Home"]
+        {
+            assert_binding(chord, None);
+        }
+        for chord in ["alt-z", "ctrl-alt-z", "ctrl-u", "ArrowUp", "Tab", "F5", "q", "Enter", ""] {
+            assert_binding(chord, None);
+        }
+    }
+}

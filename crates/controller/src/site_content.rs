@@ -1,0 +1,76 @@
+//! The course outline and the featured runs, compiled from `static/course.i18n` and `static/featured.i18n`.
+
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_labs::{LabSummary, catalogue};
+
+/// A unit of the course.
+pub struct CourseUnit {
+    /// The unit's anchor on the course page.
+    pub id: &'static str,
+    /// The heading.
+    pub title: LocalizedText,
+    /// The ids of the labs whose core lessons the unit assigns, in order.
+    pub labs: &'static [&'static str],
+}
+
+/// A run shown at the top of the home page.
+pub struct FeaturedRun {
+    /// The lab's id.
+    pub lab: &'static str,
+    /// The heading.
+    pub title: LocalizedText,
+    /// A sentence that says what to watch for.
+    pub lead: LocalizedText,
+    /// The run spec.
+    pub spec: &'static str,
+    /// The virtual times at which playback starts and ends.
+    pub window_us: (u64, u64),
+}
+
+/// The units of the course, in order.
+static UNITS: &[CourseUnit] = &include!(concat!(env!("OUT_DIR"), "/unit.rs"));
+
+/// The featured runs, in order.
+pub static FEATURED_RUNS: &[FeaturedRun] = &include!(concat!(env!("OUT_DIR"), "/featured.rs"));
+
+/// Returns the catalogue entry of a lab.
+pub fn lab_summary(id: &str) -> Option<&'static LabSummary> {
+    catalogue::all_summaries().find(|lab| lab.id == id)
+}
+
+/// Returns the unit that contains a lab, with its one-based number.
+pub fn unit_of(lab: &str) -> Option<(usize, &'static CourseUnit)> {
+    (1..).zip(UNITS).find(|(_, unit)| unit.labs.contains(&lab))
+}
+
+/// Returns the lab that follows `lab` in the course.
+pub fn next_lab(lab: &str) -> Option<&'static LabSummary> {
+    lab_summary(UNITS.iter().flat_map(|unit| unit.labs).skip_while(|id| **id != lab).nth(1)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_labs::LAB_SUMMARIES;
+
+    use super::*;
+
+    #[test]
+    fn following_the_course_visits_every_lab() {
+        let labs = std::iter::successors(lab_summary(UNITS[0].labs[0]), |lab| next_lab(lab.id));
+        let numbers: Vec<usize> = labs.take(100).map(|lab| unit_of(lab.id).unwrap().0).collect();
+        assert_eq!(numbers.len(), LAB_SUMMARIES.len());
+        assert!(numbers.is_sorted() && numbers.last() == Some(&UNITS.len()), "{numbers:?}");
+    }
+
+    #[test]
+    fn featured_runs_open_and_have_events_to_show() {
+        for run in FEATURED_RUNS {
+            let mut session = faultscope_labs::open(run.spec).unwrap();
+            assert_eq!(session.lab().id, run.lab);
+            let (from_us, until_us) = run.window_us;
+            session.advance(until_us, 100_000);
+            let steps = session.run().steps_until(until_us) - session.run().steps_until(from_us);
+            assert!(steps >= 10, "{}: {steps} steps", run.lab);
+        }
+    }
+}

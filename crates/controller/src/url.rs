@@ -1,0 +1,129 @@
+//! URLs and history entries. The fragment holds the displayed run's spec, and an empty one means the home page.
+
+use faultscope_framework::run::import::percent_decode;
+use faultscope_framework::run::session::{SavedBranch, Session};
+
+/// A run as the browser's history stores it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HistoryEntry {
+    /// The URL fragment, with its `#`. It holds only the current branch.
+    pub fragment: String,
+    /// The inactive branches. They survive a reload and back navigation, but do not carry over to a new tab.
+    pub branches: String,
+}
+
+impl HistoryEntry {
+    /// Creates the entry for a run as it is now.
+    pub fn new(session: &Session) -> Self {
+        Self { fragment: fragment(&session.displayed_link()), branches: serialize_branches(session) }
+    }
+}
+
+/// Serialises the inactive branches, one per line: the run spec, a tab and the name.
+fn serialize_branches(session: &Session) -> String {
+    let lines = session
+        .saved_branches()
+        .into_iter()
+        .map(|branch| format!("{}\t{}", branch.run, branch.name.unwrap_or_default()));
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+/// Restores serialised branches into a session. Skips invalid lines, which may come from another build.
+pub fn restore_branches(session: &mut Session, serialized: &str) {
+    let parse_line = |line: &str| {
+        let (run, name) = line.split_once('\t')?;
+        Some(SavedBranch {
+            name: Some(name.to_owned()).filter(|name| !name.is_empty()),
+            run: run.parse().ok()?,
+        })
+    };
+    session.restore_branches(serialized.lines().filter_map(parse_line).collect());
+}
+
+/// The page that a URL refers to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// The home page.
+    Home,
+    /// A run, given by an unvalidated spec.
+    Run(String),
+}
+
+impl Route {
+    /// Parses a fragment, with or without its `#`.
+    pub fn from_fragment(fragment: &str) -> Self {
+        let spec = percent_decode(fragment.strip_prefix('#').unwrap_or(fragment));
+        if spec.trim().is_empty() { Self::Home } else { Self::Run(spec) }
+    }
+}
+
+/// Percent-encodes a run spec as a fragment, including the `#`.
+pub fn fragment(spec: &str) -> String {
+    let mut out = String::with_capacity(spec.len() + 1);
+    out.push('#');
+    for byte in spec.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-._~!$&'()*+,;=:@/?".contains(&byte) {
+            out.push(byte as char);
+        } else {
+            out.push_str(&format!("%{byte:02X}"));
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_core::NodeId;
+    use faultscope_labs::LABS;
+    use faultscope_sim::Action;
+
+    use super::*;
+
+    #[test]
+    fn branches_round_trip() {
+        for lab in LABS {
+            let spec = format!("{}:{}", lab.id, lab.variants[0].info().id);
+            let mut session = faultscope_labs::open(&spec).unwrap();
+            for at_us in [400_000, 300_000] {
+                session.seek_time(at_us);
+                session.apply_action(Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
+                session.rename(session.current_branch(), "a name");
+            }
+            let mut restored = faultscope_labs::open(&session.spec().to_string()).unwrap();
+            restore_branches(&mut restored, &serialize_branches(&session));
+            assert_eq!(restored.saved_branches(), session.saved_branches());
+            assert_eq!(restored.saved_branches().len(), 2);
+            restore_branches(&mut restored, "nonsense\nraft\tx");
+            assert_eq!(restored.branches().len(), 3);
+        }
+    }
+
+    fn run(spec: &str) -> Route {
+        Route::Run(spec.to_owned())
+    }
+
+    #[test]
+    fn empty_fragment_routes_home() {
+        for empty in ["", "#", "#%20", "# "] {
+            assert_eq!(Route::from_fragment(empty), Route::Home, "{empty:?}");
+        }
+    }
+
+    #[test]
+    fn run_spec_round_trips_through_fragment() {
+        for spec in ["a:b;r1;s42;x=5;@153200+1crash.n2", "任期 1%", "a b\"<>`\u{0}", "%41", "100%"] {
+            assert_eq!(Route::from_fragment(&fragment(spec)), run(spec), "{spec:?}");
+        }
+        assert_eq!(fragment("a:b;r1;@1+2cut.n1,n2"), "#a:b;r1;@1+2cut.n1,n2");
+    }
+
+    #[test]
+    fn malformed_escapes_are_tolerated() {
+        assert_eq!(Route::from_fragment("#%"), run("%"));
+        assert_eq!(Route::from_fragment("#a%4"), run("a%4"));
+        assert_eq!(Route::from_fragment("#a%zz%41"), run("a%zzA"));
+        assert_eq!(Route::from_fragment("#%FF"), run("\u{fffd}"));
+        assert_eq!(Route::from_fragment("#%é%41"), run("%éA"));
+        assert_eq!(Route::from_fragment("#%+1"), run("%+1"));
+    }
+}

@@ -1,0 +1,5 @@
+//! The logic of the home page.
+
+pub mod cards;
+pub mod preview;
+pub mod search;

@@ -1,0 +1,295 @@
+//! The actions available for a selected node or message.
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_time;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
+use serde_json::Value;
+
+use crate::strings;
+use crate::view::icon::Icon;
+
+/// The preset clock offset.
+const SKEW_US: i64 = 500_000;
+
+/// The preset clock drift.
+const DRIFT_PPM: i32 = 200_000;
+
+/// The preset latency of a forced write on a slow disk.
+const SLOW_DISK_US: u64 = 200_000;
+
+/// The preset time that a slow processor takes per input.
+const SLOW_PROCESSOR_US: u64 = 20_000;
+
+/// The preset extra delay of a message.
+const DELAY_US: u64 = 50_000;
+
+/// A simulator action and its presentation as a button.
+#[derive(Clone, PartialEq)]
+pub struct ContextAction {
+    /// The button's icon.
+    pub icon: Icon,
+    /// The button's text.
+    pub label: String,
+    /// The keyboard shortcut, if any.
+    pub shortcut: Option<&'static str>,
+    /// Whether the button is styled as a fault.
+    pub is_fault: bool,
+    /// Whether the action appears only in the full list.
+    pub is_advanced: bool,
+    /// The action that the button applies.
+    pub action: Action,
+}
+
+impl ContextAction {
+    fn new(icon: Icon, label: impl Into<String>, action: Action) -> Self {
+        Self { icon, label: label.into(), shortcut: None, is_fault: false, is_advanced: false, action }
+    }
+
+    fn with_shortcut(self, key: &'static str) -> Self {
+        Self { shortcut: Some(key), ..self }
+    }
+
+    fn fault(self) -> Self {
+        Self { is_fault: true, ..self }
+    }
+
+    fn advanced(self) -> Self {
+        Self { is_advanced: true, ..self }
+    }
+}
+
+/// Returns the actions available for a node at the cursor.
+pub fn node_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAction> {
+    let Some(node) = session.world().node(id) else { return Vec::new() };
+    let mut actions = lifecycle_actions(node, lang);
+    actions.extend(partition_actions(session, id, lang));
+    actions.extend(timer_actions(session, node, lang));
+    actions.extend(disk_actions(node, lang));
+    actions.extend(processor_actions(node, lang));
+    actions.extend(clock_actions(node, lang));
+    actions
+}
+
+/// Returns the applicable crash, restart, pause and resume actions.
+fn lifecycle_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
+    let id = node.id;
+    let crash = |keep: usize| Action::Crash { node: id, keep: u32::try_from(keep).unwrap_or(u32::MAX) };
+    match node.status {
+        Status::Absent => Vec::new(),
+        Status::Down => {
+            vec![
+                ContextAction::new(Icon::Restart, strings::RESTART.get(lang), Action::Restart(id))
+                    .with_shortcut("C"),
+            ]
+        }
+        Status::Up | Status::Paused => {
+            let mut actions = vec![
+                ContextAction::new(Icon::Crash, strings::CRASH.get(lang), crash(0))
+                    .with_shortcut("C")
+                    .fault(),
+            ];
+            let pending_writes = node.pending_writes().len();
+            if pending_writes > 0 {
+                actions.push(
+                    ContextAction::new(
+                        Icon::Crash,
+                        strings::CRASH_KEEPING_WRITES.get(lang),
+                        crash(pending_writes),
+                    )
+                    .fault()
+                    .advanced(),
+                );
+            }
+            actions.push(match node.status {
+                Status::Paused => {
+                    ContextAction::new(Icon::Thaw, strings::RESUME_NODE.get(lang), Action::Resume(id))
+                        .with_shortcut("P")
+                }
+                _ => ContextAction::new(Icon::Freeze, strings::PAUSE_NODE.get(lang), Action::Pause(id))
+                    .with_shortcut("P"),
+            });
+            if node.status == Status::Paused {
+                actions.extend(resume_order_actions(node, lang));
+            }
+            actions
+        }
+    }
+}
+
+/// Returns actions that choose which queued inputs a paused node handles first on resuming.
+fn resume_order_actions(node: &Node, lang: Lang) -> impl Iterator<Item = ContextAction> {
+    let (id, current) = (node.id, node.inbox_order());
+    InboxOrder::ALL.into_iter().filter(move |&first| first != current).map(move |order| {
+        let label = match order {
+            InboxOrder::Oldest => strings::OLDEST_FIRST,
+            InboxOrder::Timers => strings::TIMERS_FIRST,
+            InboxOrder::Messages => strings::MESSAGES_FIRST,
+        };
+        ContextAction::new(Icon::Hold, label.get(lang), Action::SetInboxOrder { node: id, order }).advanced()
+    })
+}
+
+/// Returns actions that isolate the node in one or both directions, or heal the network.
+fn partition_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAction> {
+    let world = session.world();
+    let cut = |one_way| Action::Partition { from: vec![id], to: Vec::new(), one_way };
+    let mut others = world.nodes().map(|node| node.id).filter(|&other| other != id).peekable();
+    let is_isolated = others.peek().is_some()
+        && others.all(|other| world.is_partitioned(id, other) && world.is_partitioned(other, id));
+    let mut actions = Vec::new();
+    if !is_isolated {
+        actions.push(ContextAction::new(Icon::Isolate, strings::ISOLATE.get(lang), cut(false)).fault());
+        actions.push(
+            ContextAction::new(Icon::Cut, strings::BLOCK_OUTGOING.get(lang), cut(true)).fault().advanced(),
+        );
+    }
+    if !world.partitions().is_empty() {
+        actions.push(
+            ContextAction::new(Icon::Heal, strings::HEAL.get(lang), Action::Heal)
+                .with_shortcut("H")
+                .advanced(),
+        );
+    }
+    actions
+}
+
+/// Returns an action to fire each timer immediately, earliest deadline first.
+fn timer_actions(session: &Session, node: &Node, lang: Lang) -> Vec<ContextAction> {
+    if node.status != Status::Up {
+        return Vec::new();
+    }
+    let now_us = session.now_us();
+    let mut timers: Vec<(usize, &ArmedTimer)> = node.timers().enumerate().collect();
+    sort_by_key(&mut timers, |(_, timer)| timer.fires_us);
+    let item = |(index, timer): (usize, &ArmedTimer)| {
+        let remaining = format_time(timer.fires_us.saturating_sub(now_us));
+        let name =
+            timer_label(session.lab().timer_label(node.timer_name(timer), lang), &node.timer_value(timer));
+        let text = strings::FIRE.fill(lang, &[("timer", &name), ("left", &remaining)]);
+        let action = Action::Fire { node: node.id, index: u32::try_from(index).unwrap_or(u32::MAX) };
+        ContextAction::new(Icon::FireTimer, text, action).advanced()
+    };
+    timers.into_iter().map(item).collect()
+}
+
+/// Formats a timer's name and the payload that distinguishes it from others of that name.
+fn timer_label(name: &str, value: &Value) -> String {
+    let mut tokens = vec![humanize(name)];
+    // A bare string only repeats the name.
+    if let Value::Object(map) = value {
+        map.values().for_each(|value| collect_scalars(value, &mut tokens));
+    }
+    tokens.join(" ")
+}
+
+/// Appends every string and number nested in `value`.
+fn collect_scalars(value: &Value, tokens: &mut Vec<String>) {
+    match value {
+        Value::Null | Value::Bool(_) => {}
+        Value::Number(number) => tokens.push(number.to_string()),
+        Value::String(text) => tokens.push(text.clone()),
+        Value::Array(parts) => parts.iter().for_each(|part| collect_scalars(part, tokens)),
+        Value::Object(map) => map.values().for_each(|value| collect_scalars(value, tokens)),
+    }
+}
+
+fn disk_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
+    let slow = Action::Disk { node: node.id, low_us: SLOW_DISK_US, high_us: SLOW_DISK_US + 1 };
+    let slow = ContextAction::new(Icon::Disk, strings::SLOW_DISK_PRESET.get(lang), slow).advanced();
+    let lose = ContextAction::new(Icon::Disk, strings::LOSE_DISK.get(lang), Action::Wipe(node.id))
+        .fault()
+        .advanced();
+    if node.status == Status::Up && node.pending_writes().len() > 0 {
+        let finish =
+            ContextAction::new(Icon::Disk, strings::FINISH_WRITE.get(lang), Action::FinishWrite(node.id))
+                .advanced();
+        return vec![finish, slow, lose];
+    }
+    vec![slow, lose]
+}
+
+fn processor_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
+    let set = |us| Action::Processor { node: node.id, low_us: us, high_us: us };
+    let (label, action) = match node.slow_processor_us() {
+        Some(_) => (strings::RESET_PROCESSOR, set(0)),
+        None => (strings::SLOW_PROCESSOR_PRESET, set(SLOW_PROCESSOR_US)),
+    };
+    vec![ContextAction::new(Icon::Hold, label.get(lang), action).advanced()]
+}
+
+fn clock_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
+    let set = |offset_us, rate_ppm| Action::Clock { node: node.id, offset_us, rate_ppm };
+    if node.clock.is_skewed() {
+        return vec![ContextAction::new(Icon::Clock, strings::RESET_CLOCK.get(lang), set(0, 0)).advanced()];
+    }
+    vec![
+        ContextAction::new(Icon::Clock, strings::CLOCK_AHEAD.get(lang), set(SKEW_US, 0)).advanced(),
+        ContextAction::new(Icon::Clock, strings::CLOCK_FAST.get(lang), set(0, DRIFT_PPM)).advanced(),
+        ContextAction::new(
+            Icon::Clock,
+            strings::CLOCK_BEHIND.get(lang),
+            Action::StepClock { node: node.id, by_us: -SKEW_US },
+        )
+        .advanced(),
+    ]
+}
+
+/// Returns the actions available for an in-flight message.
+pub fn message_actions(flight: &InFlightMessage, lang: Lang) -> Vec<ContextAction> {
+    let name = flight.message_id();
+    let hold = if flight.held {
+        ContextAction::new(Icon::Play, strings::RELEASE.get(lang), Action::Release(name))
+    } else {
+        ContextAction::new(Icon::Hold, strings::HOLD.get(lang), Action::Hold(name))
+    };
+    vec![
+        ContextAction::new(Icon::Drop, strings::DROP.get(lang), Action::Drop(name))
+            .with_shortcut("D")
+            .fault(),
+        ContextAction::new(Icon::Deliver, strings::DELIVER.get(lang), Action::Deliver(name)),
+        hold,
+        ContextAction::new(Icon::Duplicate, strings::DUPLICATE.get(lang), Action::Duplicate(name)),
+        ContextAction::new(
+            Icon::Clock,
+            strings::DELAY.get(lang),
+            Action::Delay { message: name, by_us: DELAY_US },
+        ),
+    ]
+}
+
+/// Turns an identifier such as `election_timeout` into `election timeout`.
+fn humanize(name: &str) -> String {
+    name.replace(['_', '-'], " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn timer_labels_include_payload() {
+        assert_eq!(timer_label("election_timeout", &json!("Election")), "election timeout");
+        assert_eq!(timer_label("resend", &json!({"Resend": {"of": "c1.1", "round": 2}})), "resend c1.1 2");
+        assert_eq!(timer_label("resend", &json!({"Resend": [[3], null]})), "resend 3");
+    }
+
+    #[test]
+    fn every_node_and_message_has_actions() {
+        for lab in faultscope_labs::LABS {
+            let session = faultscope_labs::open(lab.preview_spec).unwrap();
+            for lang in Lang::ALL {
+                for node in session.world().nodes() {
+                    assert!(!node_actions(&session, node.id, lang).is_empty(), "{} {}", lab.id, node.id);
+                }
+                for flight in session.world().messages_in_flight() {
+                    assert_eq!(message_actions(flight, lang).len(), 5);
+                }
+            }
+        }
+    }
+}

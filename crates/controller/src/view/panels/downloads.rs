@@ -1,0 +1,234 @@
+//! The export formats of a run, and their content.
+
+use std::io;
+
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::render::export::AnimationOptions;
+use faultscope_framework::render::spacetime::TimeWindow;
+use faultscope_framework::render::{export, spacetime};
+use faultscope_framework::run::session::Session;
+use faultscope_framework::run::step_range::StepRange;
+use faultscope_scene::Theme;
+
+use crate::strings;
+
+/// The width and height of an exported diagram, in pixels.
+const DIAGRAM_SIZE: (f64, f64) = (760.0, 520.0);
+
+/// The width of an exported space-time diagram, in pixels.
+const SPACETIME_WIDTH: f64 = 1104.0;
+
+/// A downloadable format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExportFormat {
+    /// The run file.
+    Run,
+    /// The diagram at the cursor, as SVG.
+    Svg,
+    /// The diagram at the cursor, as PNG.
+    Png,
+    /// The space-time diagram of the time window.
+    Spacetime,
+    /// The time window as an animated SVG.
+    Animation,
+    /// The steps, as JSON lines.
+    Events,
+    /// The node states, as JSON lines.
+    States,
+    /// The clients' operations, as JSON lines.
+    History,
+    /// A log for ShiViz.
+    Shiviz,
+    /// A Mermaid sequence diagram of the time window.
+    Mermaid,
+}
+
+impl ExportFormat {
+    /// All formats, in display order.
+    pub const ALL: [Self; 10] = [
+        Self::Run,
+        Self::Svg,
+        Self::Png,
+        Self::Spacetime,
+        Self::Animation,
+        Self::Events,
+        Self::States,
+        Self::History,
+        Self::Shiviz,
+        Self::Mermaid,
+    ];
+
+    /// Returns the file name suffix, extension and media type.
+    pub const fn file_info(self) -> (&'static str, &'static str, &'static str) {
+        match self {
+            Self::Run => ("run", "run", "text/plain"),
+            Self::Svg => ("picture", "svg", "image/svg+xml"),
+            Self::Png => ("picture-2x", "png", "image/png"),
+            Self::Spacetime => ("spacetime", "svg", "image/svg+xml"),
+            Self::Animation => ("animation", "svg", "image/svg+xml"),
+            Self::Events => ("events", "jsonl", "application/x-ndjson"),
+            Self::States => ("states", "jsonl", "application/x-ndjson"),
+            Self::History => ("history", "jsonl", "application/x-ndjson"),
+            Self::Shiviz => ("shiviz", "log", "text/plain"),
+            Self::Mermaid => ("sequence", "mmd", "text/plain"),
+        }
+    }
+
+    /// Returns the title and help text.
+    pub const fn labels(self) -> (LocalizedText, LocalizedText) {
+        match self {
+            Self::Run => (strings::FILE_RUN, strings::FILE_RUN_HELP),
+            Self::Svg => (strings::FILE_PICTURE, strings::FILE_PICTURE_HELP),
+            Self::Png => (strings::FILE_PNG, strings::FILE_PNG_HELP),
+            Self::Spacetime => (strings::FILE_SPACETIME, strings::FILE_SPACETIME_HELP),
+            Self::Animation => (strings::FILE_ANIMATION, strings::FILE_ANIMATION_HELP),
+            Self::Events => (strings::FILE_EVENTS, strings::FILE_EVENTS_HELP),
+            Self::States => (strings::FILE_STATES, strings::FILE_STATES_HELP),
+            Self::History => (strings::FILE_HISTORY, strings::FILE_HISTORY_HELP),
+            Self::Shiviz => (strings::FILE_SHIVIZ, strings::FILE_SHIVIZ_HELP),
+            Self::Mermaid => (strings::FILE_MERMAID, strings::FILE_MERMAID_HELP),
+        }
+    }
+
+    /// Returns a file name such as `raft-basic-s42-events.jsonl`.
+    pub fn file_name(self, session: &Session) -> String {
+        let (suffix, extension, _) = self.file_info();
+        let (lab, variant) = (session.lab().id, session.variant().info().id);
+        format!("{lab}-{variant}-s{}-{suffix}.{extension}", session.seed())
+    }
+}
+
+/// An export's content, with a warning if it was truncated.
+pub struct ExportOutput {
+    /// The file's content.
+    pub text: String,
+    /// The explanation of what was left out.
+    pub warning: Option<String>,
+}
+
+/// The time window, language and theme of an export.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ExportOptions {
+    /// The span that animations and diagrams over time cover.
+    pub window: TimeWindow,
+    /// The language of labels.
+    pub lang: Lang,
+    /// The colours of pictures.
+    pub theme: Theme,
+}
+
+/// Generates an export, or returns a localised error.
+pub fn generate(
+    session: &Session,
+    export: ExportFormat,
+    options: ExportOptions,
+) -> Result<ExportOutput, String> {
+    let ExportOptions { window, lang, theme } = options;
+    let mut warning = None;
+    let text = match export {
+        ExportFormat::Run => export::run_file(session),
+        // The browser rasterises the PNG from the same SVG.
+        ExportFormat::Svg | ExportFormat::Png => {
+            let frame = RenderOptions { now_us: session.now_us(), is_paused: true, ..diagram_frame(lang) };
+            export::diagram_svg(session, &frame, theme)
+        }
+        ExportFormat::Spacetime => {
+            let frame = spacetime::SpacetimeOptions {
+                width: SPACETIME_WIDTH,
+                lang,
+                playhead_us: Some(session.now_us()),
+                cone_step: None,
+            };
+            export::spacetime(session, window, &frame, theme).map_err(|error| error.message(lang))?
+        }
+        ExportFormat::Animation => {
+            export::animation(session, &AnimationOptions::new(window), &diagram_frame(lang), theme)
+                .map_err(|error| error.message(lang))?
+        }
+        ExportFormat::Events => write_to_string(|out| export::events(session, session.len(), out))?,
+        ExportFormat::States => write_to_string(|out| export::states(session, session.len(), out))?,
+        ExportFormat::History => write_to_string(|out| export::history(session, session.len(), out))?,
+        ExportFormat::Shiviz => write_to_string(|out| export::shiviz(session, session.len(), lang, out))?,
+        ExportFormat::Mermaid => write_to_string(|out| {
+            let span = StepRange::from_times(session, window.from_us, window.until_us);
+            let written = export::mermaid(session, span, lang, out)?;
+            warning = (written < span.last).then(|| export::mermaid_ending(written, span.last, lang));
+            Ok(())
+        })?,
+    };
+    Ok(ExportOutput { text, warning })
+}
+
+/// Returns the size and language of an exported diagram.
+pub fn diagram_frame(lang: Lang) -> RenderOptions {
+    let (width, height) = DIAGRAM_SIZE;
+    RenderOptions { width, height, class: ScreenClass::Desktop, lang, ..RenderOptions::default() }
+}
+
+/// Collects a writer's output in a string. Only invalid UTF-8 should make this fail.
+fn write_to_string(write: impl FnOnce(&mut dyn io::Write) -> io::Result<()>) -> Result<String, String> {
+    let mut bytes = Vec::new();
+    write(&mut bytes).map_err(|error| error.to_string())?;
+    String::from_utf8(bytes).map_err(|error| error.to_string())
+}
+
+/// Parses two times in milliseconds. Returns `None` unless both are valid and increasing.
+pub fn parse_window(from_ms: &str, until_ms: &str) -> Option<TimeWindow> {
+    let micros = |text: &str| -> Option<u64> {
+        let ms: f64 = text.trim().parse().ok()?;
+        ((0.0..=1e12).contains(&ms)).then_some((ms * 1000.0).round() as u64)
+    };
+    let (from_us, until_us) = (micros(from_ms)?, micros(until_ms)?);
+    (from_us < until_us).then_some(TimeWindow { from_us, until_us })
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_framework::lab::units::format_scaled;
+    use faultscope_labs::LABS;
+
+    use super::*;
+
+    #[test]
+    fn window_requires_valid_increasing_times() {
+        assert_eq!(parse_window("0", "1.5"), Some(TimeWindow { from_us: 0, until_us: 1_500 }));
+        assert_eq!(parse_window(" 12 ", "13"), Some(TimeWindow { from_us: 12_000, until_us: 13_000 }));
+        for (from, until) in
+            [("", "1"), ("2", "1"), ("1", "1"), ("-1", "3"), ("x", "3"), ("0", "1e300"), ("NaN", "4")]
+        {
+            assert_eq!(parse_window(from, until), None, "{from} to {until}");
+        }
+        assert_eq!(
+            parse_window(&format_scaled(153_200, 3), &format_scaled(400_000, 3)).map(|window| window.from_us),
+            Some(153_200)
+        );
+    }
+
+    #[test]
+    fn every_lab_exports_in_every_format() {
+        for lab in LABS {
+            let text = format!("{}:{};r1;s7;t40", lab.id, lab.variants[0].info().id);
+            let session = faultscope_labs::open(&text).unwrap();
+            let window = TimeWindow::around_cursor(&session);
+            for export in ExportFormat::ALL {
+                let output =
+                    generate(&session, export, ExportOptions { window, lang: Lang::En, theme: Theme::Light })
+                        .unwrap_or_else(|error| panic!("{} {export:?}: {error}", lab.id));
+                let start = match export {
+                    ExportFormat::Run => text.as_str(),
+                    ExportFormat::Svg
+                    | ExportFormat::Png
+                    | ExportFormat::Spacetime
+                    | ExportFormat::Animation => "<svg ",
+                    ExportFormat::Events | ExportFormat::States => "{",
+                    ExportFormat::History => "",
+                    ExportFormat::Shiviz => export::SHIVIZ_EXPRESSION,
+                    ExportFormat::Mermaid => "sequenceDiagram\n",
+                };
+                assert!(output.text.starts_with(start), "{} {export:?}", lab.id);
+                assert!(export.file_name(&session).starts_with(&format!("{}-", lab.id)));
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The bounds of a counterexample search, as entered in its form.
+
+use faultscope_framework::lab::i18n::LocalizedText;
+
+use crate::strings;
+use crate::worker::request::{Request, SearchOptions};
+
+/// Each bound's request key, label and default value, where "any" means unbounded.
+pub const BOUNDS: [(&str, LocalizedText, &str); BOUND_COUNT] = [
+    ("crashes", strings::SEARCH_CRASHES, "1"),
+    ("drops", strings::SEARCH_DROPS, "0"),
+    ("duplicates", strings::SEARCH_DUPLICATES, "0"),
+    ("pauses", strings::SEARCH_PAUSES, "0"),
+    ("timers", strings::SEARCH_TIMERS, "6"),
+    ("commands", strings::SEARCH_COMMANDS, "1"),
+    ("depth", strings::SEARCH_DEPTH, "any"),
+    ("states", strings::SEARCH_STATES, "1000000"),
+    ("memory_mb", strings::SEARCH_MEMORY, "512"),
+];
+
+/// The number of bounds.
+pub const BOUND_COUNT: usize = 9;
+
+/// The content of the input field for each bound.
+pub type BoundInputs = [String; BOUND_COUNT];
+
+/// Relaxes the bounds: one more of each event, and twice the states and memory.
+pub fn widened(inputs: &BoundInputs) -> BoundInputs {
+    std::array::from_fn(|index| {
+        let widen = |number: u64| match BOUNDS[index].0 {
+            "depth" => number,
+            "states" | "memory_mb" => number * 2,
+            _ => number + 1,
+        };
+        inputs[index]
+            .trim()
+            .parse()
+            .map_or_else(|_| inputs[index].clone(), |number| widen(number).to_string())
+    })
+}
+
+/// Builds the worker request that starts a search. The worker reports invalid bounds by name.
+pub fn open_request(run: &str, inputs: &BoundInputs, pending_writes: bool, near_violation: bool) -> Request {
+    let disks = if pending_writes { "pending" } else { "immediate" };
+    let mut bounds = vec![("disks".to_owned(), disks.to_owned()), ("goal".to_owned(), "first".to_owned())];
+    for (&(key, ..), value) in BOUNDS.iter().zip(inputs) {
+        let value: String = value.split_whitespace().collect();
+        bounds.push((key.to_owned(), if value.is_empty() { "any".to_owned() } else { value }));
+    }
+    Request::OpenSearch(SearchOptions { run: run.to_owned(), near_violation, bounds, property: None })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn request_has_one_argument_per_bound() {
+        let mut inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        inputs[0] = " 1 ".to_owned();
+        inputs[6] = String::new();
+        let Request::OpenSearch(options) = open_request("a:b;r1;s2", &inputs, true, false) else {
+            panic!("the request should open a search")
+        };
+        assert_eq!(options.run, "a:b;r1;s2");
+        let bounds: Vec<_> = options.bounds.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        assert_eq!(
+            bounds.join(" "),
+            "disks=pending goal=first crashes=1 drops=0 duplicates=0 pauses=0 timers=6 commands=1 \
+             depth=any states=1000000 memory_mb=512"
+        );
+        let wider = widened(&inputs);
+        assert_eq!(wider, ["2", "1", "1", "1", "7", "2", "", "2000000", "1024"].map(str::to_owned));
+    }
+
+    #[test]
+    fn worker_accepts_default_bounds() {
+        let lab = faultscope_labs::LABS[0];
+        let run = format!("{}:{}", lab.id, lab.variants[0].info().id);
+        let inputs = BOUNDS.map(|(_, _, default)| default.to_owned());
+        let response =
+            crate::worker::handlers::handle_request(open_request(&run, &inputs, false, false)).unwrap();
+        assert!(response.starts_with('{'), "{response}");
+    }
+}

@@ -1,0 +1,5 @@
+//! The logic of the space-time diagram.
+
+pub mod gesture;
+pub mod lanes;
+pub mod window;

@@ -1,0 +1,4 @@
+//! The logic of the timeline.
+
+pub mod marks;
+pub mod scale;

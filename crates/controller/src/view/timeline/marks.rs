@@ -1,0 +1,383 @@
+//! Computes the timeline's content: epochs, branches, actions, decisions, violations and message density.
+
+use faultscope_core::collections::sort_by;
+use faultscope_framework::lab::i18n;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_time;
+use faultscope_framework::render::spacetime::sampled;
+use faultscope_framework::run::session::{BranchId, Session};
+use faultscope_sim::{Action, MonitorStatus, NodeAction, PropertyKind, StepEntries, StepKind};
+
+use super::scale::Scale;
+use crate::strings;
+
+/// The minimum distance between two decision marks or two note marks. Closer ones are omitted.
+const MIN_MARK_SPACING_PX: f64 = 14.0;
+const MAX_BRANCH_LINES: usize = 3;
+const MARK_HALF_WIDTH_PX: f64 = 8.0;
+/// The width of a density column.
+pub const COLUMN_WIDTH_PX: f64 = 4.0;
+
+/// The part of the bar covered by one epoch.
+#[derive(Clone, Debug, PartialEq)]
+pub struct EpochSpan {
+    /// Left end in pixels.
+    pub from: f64,
+    /// Right end in pixels.
+    pub to: f64,
+    /// The epoch, or 0 before the first.
+    pub epoch: u64,
+    /// The epoch's label, empty before the first.
+    pub label: String,
+}
+
+/// The kind of event that a mark represents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MarkKind {
+    /// A crash of a node or zone.
+    Crash,
+    /// A network partition.
+    Cut,
+    /// Any other fault.
+    Fault,
+    /// A recovery from a fault.
+    Recovery,
+    /// A client command, or another action that is neither a fault nor a recovery.
+    Command,
+    /// A note emitted by a node.
+    Note,
+    /// A decision of the protocol.
+    Decision,
+    /// An invariant violation.
+    Violation,
+}
+
+/// A mark on the bar.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TimelineMark {
+    /// The position, in pixels.
+    pub x: f64,
+    /// The virtual time of the event.
+    pub at_us: u64,
+    /// The kind of event.
+    pub kind: MarkKind,
+    /// The tooltip text.
+    pub label: String,
+}
+
+/// Returns the span of each epoch of the run.
+pub fn epoch_spans(session: &Session, scale: &Scale) -> Vec<EpochSpan> {
+    let epochs = session.epochs();
+    let ends = epochs.iter().skip(1).map(|epoch| epoch.from_us).chain([session.end_us()]);
+    epochs
+        .iter()
+        .zip(ends)
+        .map(|(epoch, end_us)| EpochSpan {
+            from: scale.x(epoch.from_us),
+            to: scale.x(end_us),
+            epoch: epoch.epoch,
+            label: if epoch.epoch == 0 { String::new() } else { session.variant().epoch_label(epoch.epoch) },
+        })
+        .collect()
+}
+
+/// Returns the x position of an epoch's label in the first wide enough gap between marks, if any.
+pub fn label_x(epoch: &EpochSpan, marks: &[TimelineMark]) -> Option<f64> {
+    let width = 6.5 * epoch.label.chars().count() as f64 + 4.0;
+    let mut occupied: Vec<f64> = marks
+        .iter()
+        .filter(|mark| mark.kind != MarkKind::Note)
+        .map(|mark| mark.x)
+        .filter(|x| *x > epoch.from - MARK_HALF_WIDTH_PX && *x < epoch.to + MARK_HALF_WIDTH_PX)
+        .collect();
+    sort_by(&mut occupied, f64::total_cmp);
+    let mut start = epoch.from + 6.0;
+    for x in occupied {
+        if start + width <= x - MARK_HALF_WIDTH_PX {
+            break;
+        }
+        start = start.max(x + MARK_HALF_WIDTH_PX + 2.0);
+    }
+    (start + width <= epoch.to).then_some(start)
+}
+
+/// The line that represents an inactive branch.
+#[derive(Clone, Debug, PartialEq)]
+pub struct BranchLine {
+    /// The branch.
+    pub id: BranchId,
+    /// The x position at which it diverges from the current branch.
+    pub from: f64,
+    /// The x position of its end.
+    pub to: f64,
+    /// The branch's title.
+    pub label: String,
+}
+
+/// Returns the most recent branches, sorted by fork point so that their lines do not cross.
+pub fn branches(session: &Session, scale: &Scale, lang: Lang) -> Vec<BranchLine> {
+    let current = session.current_branch();
+    let others = session.branches().into_iter().filter(|branch| branch.id != current);
+    let mut lines: Vec<BranchLine> = others
+        .filter_map(|branch| {
+            let fork_us = session.compare(current, branch.id)?.fork_us;
+            Some(BranchLine {
+                id: branch.id,
+                from: scale.x(fork_us),
+                to: scale.x(branch.end_us),
+                label: session.with_node_names(&branch.title(lang), lang),
+            })
+        })
+        .collect();
+    lines.drain(..lines.len().saturating_sub(MAX_BRANCH_LINES));
+    sort_by(&mut lines, |one, other| one.from.total_cmp(&other.from));
+    lines
+}
+
+/// Returns all marks in painting order, with the most important last.
+pub fn marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let (decisions, mut marks): (Vec<TimelineMark>, Vec<TimelineMark>) =
+        note_marks(session, scale, lang).into_iter().partition(|mark| mark.kind == MarkKind::Decision);
+    marks.extend(action_marks(session, scale, lang));
+    marks.extend(decisions);
+    marks.extend(violation_marks(session, scale, lang));
+    marks
+}
+
+fn action_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let end_us = session.end_us();
+    let played = session.run().actions().iter().filter(|scheduled| scheduled.time.at_us <= end_us);
+    played
+        .map(|scheduled| {
+            let node = scheduled.action.node().map(|node| session.node_name(node, lang)).unwrap_or_default();
+            let description = session.with_node_names(&i18n::describe_action(&scheduled.action, lang), lang);
+            let at = format_time(scheduled.time.at_us);
+            TimelineMark {
+                x: scale.x(scheduled.time.at_us),
+                at_us: scheduled.time.at_us,
+                kind: action_kind(&scheduled.action),
+                label: strings::MARK_ACTION
+                    .fill(lang, &[("time", &at), ("node", &node), ("what", &description)]),
+            }
+        })
+        .collect()
+}
+
+fn action_kind(action: &Action) -> MarkKind {
+    match action {
+        Action::Crash { .. } | Action::Zone { node_action: NodeAction::Crash, .. } => MarkKind::Crash,
+        Action::Partition { .. } | Action::Zone { node_action: NodeAction::Partition { .. }, .. } => {
+            MarkKind::Cut
+        }
+        Action::Restart(_)
+        | Action::Resume(_)
+        | Action::Heal
+        | Action::HealPartition(_)
+        | Action::Restore
+        | Action::RepairAll
+        | Action::Zone { node_action: NodeAction::Restart | NodeAction::Resume, .. }
+        | Action::Join(_)
+        | Action::Release(_)
+        | Action::Deliver(_)
+        | Action::FinishWrite(_) => MarkKind::Recovery,
+        Action::Command { .. }
+        | Action::Pick { .. }
+        | Action::SetInboxOrder { .. }
+        | Action::Fire { .. }
+        | Action::Load(_)
+        | Action::Manual
+        | Action::Automatic => MarkKind::Command,
+        _ => MarkKind::Fault,
+    }
+}
+
+/// Returns as many decision and note marks as fit.
+fn note_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let mut notes: Vec<TimelineMark> = Vec::new();
+    let spacing_us = (MIN_MARK_SPACING_PX / scale.width * scale.span_us as f64) as u64;
+    // The earliest times at which another decision and another note fit.
+    let mut free_us = (0, 0);
+    let index = session.run().index();
+    let mut position = 0;
+    while let Some(entry) = index.get(position) {
+        let both_free_us = free_us.0.min(free_us.1);
+        position = match entry.at_us < both_free_us {
+            true => index.partition_point(|entry| entry.at_us < both_free_us),
+            false => position + 1,
+        };
+        let (free, kind, text) = if entry.has_decision() {
+            (&mut free_us.0, MarkKind::Decision, strings::MARK_DECISION)
+        } else if entry.has_note() {
+            (&mut free_us.1, MarkKind::Note, strings::MARK_NOTE)
+        } else {
+            continue;
+        };
+        if entry.at_us >= *free {
+            *free = entry.at_us + spacing_us + 1;
+            let label = text.fill(lang, &[("time", &format_time(entry.at_us))]);
+            notes.push(TimelineMark { x: scale.x(entry.at_us), at_us: entry.at_us, kind, label });
+        }
+    }
+    notes
+}
+
+fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<TimelineMark> {
+    let invariants = session.properties().iter().filter(|property| property.kind == PropertyKind::Always);
+    invariants
+        .filter(|_| !session.hides_verdicts())
+        .filter_map(|property| match property.status {
+            MonitorStatus::Triggered { at_us, .. } => {
+                let description = session.describe_violation(property, lang)?;
+                let at = format_time(at_us);
+                let label = strings::MARK_VIOLATION.fill(lang, &[("time", &at), ("what", &description)]);
+                Some(TimelineMark { x: scale.x(at_us), at_us, kind: MarkKind::Violation, label })
+            }
+            _ => None,
+        })
+        .collect()
+}
+
+/// Returns each column's message count relative to the maximum, from 0 to 1. Columns with more than
+/// [`SAMPLES_PER_COLUMN`] steps are sampled.
+pub fn density(session: &Session, scale: &Scale) -> Vec<f64> {
+    let mut rest = session.run().index();
+    let columns: Vec<f64> = (1..=(scale.width / COLUMN_WIDTH_PX).ceil() as usize)
+        .map(|column| {
+            let right = scale.left + COLUMN_WIDTH_PX * column as f64;
+            let count = rest.partition_point(|entry| scale.x(entry.at_us) < right);
+            let entries = rest.range(0..count);
+            rest = rest.skip(count);
+            estimate_messages(entries)
+        })
+        .collect();
+    let max_count = columns.iter().copied().fold(0.0, f64::max).max(1.0);
+    columns.into_iter().map(|count| count / max_count).collect()
+}
+
+/// The approximate number of steps examined per column.
+const SAMPLES_PER_COLUMN: usize = 512;
+
+/// Estimates the number of steps that deliver or lose a message.
+fn estimate_messages(steps: StepEntries<'_>) -> f64 {
+    let stride = steps.len().div_ceil(SAMPLES_PER_COLUMN).max(1);
+    let (mut found, mut seen) = (0, 0);
+    for entry in sampled(steps, stride) {
+        seen += 1;
+        found += usize::from(matches!(entry.kind, StepKind::Deliver | StepKind::Lost));
+    }
+    extrapolate(found, seen, steps.len())
+}
+
+/// Scales a count in a sample to the whole population. Uses `f64` because the product can overflow a 32-bit
+/// `usize`.
+fn extrapolate(count: usize, sample_size: usize, population: usize) -> f64 {
+    count as f64 * population as f64 / sample_size.max(1) as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use faultscope_core::NodeId;
+    use faultscope_labs::LABS;
+
+    use super::*;
+
+    #[test]
+    fn extrapolation_does_not_overflow() {
+        assert_eq!(extrapolate(256, 512, usize::MAX), usize::MAX as f64 / 2.0);
+        assert_eq!(extrapolate(0, 0, 0), 0.0);
+    }
+
+    /// Returns each lab's first variant, simulated for three seconds.
+    fn sessions() -> impl Iterator<Item = Session> {
+        LABS.iter().map(|lab| {
+            let text = format!("{}:{}", lab.id, lab.variants[0].info().id);
+            let mut session = faultscope_labs::open(&text).unwrap();
+            session.play_ahead(3_000_000, 100_000);
+            session
+        })
+    }
+
+    #[test]
+    fn epochs_cover_bar_without_gaps() {
+        for session in sessions() {
+            let scale = Scale::new(session.end_us(), 10.0, 900.0);
+            let bars = epoch_spans(&session, &scale);
+            assert!(bars.windows(2).all(|pair| pair[0].to == pair[1].from), "{bars:?}");
+            assert!(bars.iter().all(|bar| bar.from <= bar.to && (bar.epoch == 0) == bar.label.is_empty()));
+            assert_eq!(bars.last().map(|bar| bar.to), Some(scale.x(session.end_us())));
+        }
+    }
+
+    #[test]
+    fn epoch_label_avoids_marks() {
+        let epoch = EpochSpan { from: 100.0, to: 200.0, epoch: 1, label: "T1".to_owned() };
+        let mark = |x| TimelineMark { x, at_us: 0, kind: MarkKind::Decision, label: String::new() };
+        assert_eq!(label_x(&epoch, &[]), Some(106.0));
+        assert_eq!(label_x(&epoch, &[mark(103.0)]), Some(113.0));
+        assert_eq!(label_x(&epoch, &[mark(180.0), mark(110.0)]), Some(120.0));
+        assert_eq!(label_x(&epoch, &[mark(110.0), mark(130.0), mark(150.0), mark(170.0), mark(190.0)]), None);
+        assert_eq!(label_x(&EpochSpan { to: 115.0, ..epoch }, &[]), None, "the label should not fit");
+    }
+
+    #[test]
+    fn action_adds_mark() {
+        for mut session in sessions() {
+            session.seek_time(1_000_000);
+            session.apply_action(Action::Crash { node: NodeId::server(1), keep: 0 }).unwrap();
+            let scale = Scale::new(session.end_us(), 0.0, 900.0);
+            for lang in Lang::ALL {
+                let marks = marks(&session, &scale, lang);
+                let crash = marks.iter().find(|mark| mark.kind == MarkKind::Crash).unwrap();
+                let name = session.node_name(NodeId::server(1), lang);
+                assert!(crash.label.contains(&name) && crash.label.contains("1,000.0 ms"), "{}", crash.label);
+                assert_eq!(crash.x, scale.x(1_000_000));
+            }
+        }
+    }
+
+    #[test]
+    fn decision_and_note_marks_keep_min_spacing() {
+        for session in sessions() {
+            let scale = Scale::new(session.end_us(), 0.0, 300.0);
+            let notes = note_marks(&session, &scale, Lang::En);
+            for kind in [MarkKind::Decision, MarkKind::Note] {
+                let same_kind: Vec<&TimelineMark> = notes.iter().filter(|mark| mark.kind == kind).collect();
+                assert!(
+                    same_kind.windows(2).all(|pair| pair[1].x - pair[0].x >= MIN_MARK_SPACING_PX),
+                    "{kind:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn density_is_normalized_to_busiest_column() {
+        for session in sessions() {
+            let columns = density(&session, &Scale::new(session.end_us(), 5.0, 333.0));
+            assert_eq!(columns.len(), 84);
+            assert!(columns.iter().all(|fraction| (0.0..=1.0).contains(fraction)));
+            assert!(columns.contains(&1.0), "the run should have sent messages");
+        }
+    }
+
+    #[test]
+    fn sampled_density_approximates_exact_count() {
+        for mut session in sessions() {
+            session.play_ahead(60_000_000, 100_000);
+            let scale = Scale::new(session.end_us(), 5.0, 333.0);
+            let mut counted = vec![0.0_f64; 84];
+            for entry in session.run().index().iter() {
+                let position = ((scale.x(entry.at_us) - scale.left) / COLUMN_WIDTH_PX) as usize;
+                if matches!(entry.kind, StepKind::Deliver | StepKind::Lost)
+                    && let Some(column) = counted.get_mut(position)
+                {
+                    *column += 1.0;
+                }
+            }
+            let max_count = counted.iter().copied().fold(1.0, f64::max);
+            for (fraction, count) in density(&session, &scale).iter().zip(&counted) {
+                assert!((fraction - count / max_count).abs() < 0.15, "{fraction} for {count} of {max_count}");
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The canvases of the main run and the comparison: painting them, and turning gestures into inputs.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
+use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::view::diagram::geometry::selection_of;
+use faultscope_controller::view::diagram::gesture::GestureEvent;
+use faultscope_controller::view_mode::ViewMode;
+use faultscope_controller::{Controller, Input, actions};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{HitTarget, Theme};
+use yew::Context;
+
+use super::{LabPage, Msg, listeners};
+use crate::components::diagram::{self, DiagramCanvas, PaintOptions, PointerListeners, list};
+
+/// A canvas and its pointer listeners, which are added once it is rendered.
+#[derive(Default)]
+pub(super) struct Diagram {
+    pub(super) canvas: Rc<DiagramCanvas>,
+    listeners: Option<PointerListeners>,
+}
+
+/// The diagrams of the lab page.
+#[derive(Default)]
+pub(super) struct Diagrams {
+    pub(super) main: Diagram,
+    pub(super) comparison: Option<Diagram>,
+    /// The current tool, shared with the pointer listeners.
+    tool: Rc<Cell<Option<Tool>>>,
+}
+
+impl Diagrams {
+    /// Adopts the controller's tool, and adds or removes the comparison's diagram.
+    pub(super) fn follow(&mut self, controller: &Controller) {
+        self.tool.set(controller.selection().tool);
+        let comparison = self.comparison.take();
+        self.comparison = controller.comparison().map(|_| comparison.unwrap_or_default());
+    }
+
+    /// Adds pointer listeners to the canvases that have none.
+    pub(super) fn listen(&mut self, ctx: &Context<LabPage>) {
+        for (diagram, is_main) in [(Some(&mut self.main), true), (self.comparison.as_mut(), false)] {
+            let Some(diagram) = diagram.filter(|diagram| diagram.listeners.is_none()) else { continue };
+            let tool = self.tool.clone();
+            let on_gesture = ctx.link().callback(move |event| Msg::Pointer(event, is_main));
+            diagram.listeners = diagram::listen(&diagram.canvas, Rc::new(move || tool.get()), &on_gesture);
+            if !is_main {
+                diagram.canvas.fit();
+            }
+        }
+    }
+
+    /// Resizes the canvases to their elements.
+    pub(super) fn fit(&self) {
+        self.main.canvas.fit();
+        if let Some(comparison) = &self.comparison {
+            comparison.canvas.fit();
+        }
+    }
+
+    /// Paints both runs at the cursor.
+    pub(super) fn paint(&self, controller: &Controller, theme: Theme) {
+        let (session, selection) = (controller.session().read(), controller.selection());
+        let (lesson, is_dashboard) = (controller.lesson_state().lesson(), controller.is_on_call());
+        // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.
+        let is_outlined = !selection.shows_popover
+            && matches!(selection.item, Selection::Node(node) if selection.lesson_nodes.contains(&node));
+        let options = PaintOptions {
+            lang: controller.environment.lang,
+            theme,
+            is_preview: false,
+            is_presentation: controller.layout().view_mode == ViewMode::Presentation,
+            is_dashboard,
+            is_playing: controller.playback().is_playing(),
+            reduce_motion: listeners::prefers_reduced_motion(),
+            hides_answer: lesson.is_some_and(LessonProgress::is_question_open),
+            masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
+            selection: if is_outlined { Selection::Nothing } else { selection.item },
+            highlight: match selection.highlight {
+                _ if is_dashboard => ResolvedHighlight::default(),
+                Highlight::Nothing => ResolvedHighlight::highlighted_nodes(&selection.lesson_nodes),
+                highlight => ResolvedHighlight::resolve(highlight, &session),
+            },
+        };
+        self.main.canvas.paint(&session, &options);
+        if let Some((diagram, comparison)) = self.comparison.as_ref().zip(controller.comparison()) {
+            diagram.canvas.paint(&comparison.handle.read(), &options);
+        }
+    }
+}
+
+impl LabPage {
+    /// Handles a gesture on either diagram. Returns whether the page should re-render.
+    pub(super) fn on_gesture(&mut self, ctx: &Context<Self>, event: GestureEvent, is_main: bool) -> bool {
+        let diagram = if is_main { Some(&self.diagrams.main) } else { self.diagrams.comparison.as_ref() };
+        let Some(Diagram { canvas, .. }) = diagram else { return false };
+        let input = match event {
+            GestureEvent::Nothing => None,
+            GestureEvent::LineChanged | GestureEvent::Move(..) => {
+                self.paint(ctx);
+                None
+            }
+            GestureEvent::Hover(subject) => {
+                show_tooltip(canvas, subject, &self.controller.session().read(), ctx.props().lang);
+                None
+            }
+            GestureEvent::Dropped => canvas.take_dragged().map(Input::NodeDropped),
+            GestureEvent::Tap(subject) => match selection_of(subject).unwrap_or_default() {
+                // The runs share nodes, but their message ids may differ.
+                Selection::Message(_) if !is_main => None,
+                target => Some(Input::Tap(target)),
+            },
+            GestureEvent::Cut(from, to) => {
+                Some(Input::Cut(actions::partition_along(from, to, &canvas.node_positions())))
+            }
+        };
+        input.is_some_and(|input| self.send(ctx, input))
+    }
+}
+
+/// Sets the canvas tooltip to a description of the hovered item.
+fn show_tooltip(canvas: &DiagramCanvas, subject: HitTarget, session: &Session, lang: Lang) {
+    let world = session.world();
+    let tooltip = match selection_of(subject) {
+        Some(Selection::Node(node)) => world.node(node).map(|node| list::describe_node(session, node, lang)),
+        Some(Selection::Message(id)) => {
+            world.message_in_flight(id).map(|flight| list::describe_message(session, flight, lang))
+        }
+        _ => None,
+    };
+    if let Some(element) = canvas.node.cast::<web_sys::HtmlElement>() {
+        element.set_title(&tooltip.unwrap_or_default());
+    }
+}

@@ -1,0 +1,73 @@
+//! Performs the controller's effects in the browser.
+
+use faultscope_controller::{Effect, Input};
+use gloo::render::request_animation_frame;
+use gloo::timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
+use yew::Context;
+
+use super::{LabPage, Msg};
+use crate::components::split_panes;
+use crate::platform::{host, panic_screen, route};
+use crate::state::progress;
+
+/// The maximum lag of the panels while scrubbing.
+const PANEL_REFRESH_DELAY_MS: u32 = 100;
+
+impl LabPage {
+    /// Performs effects in order. Returns whether the page should re-render.
+    pub(super) fn perform(&mut self, ctx: &Context<Self>, effects: Vec<Effect>) -> bool {
+        self.diagrams.follow(&self.controller);
+        let (props, mut should_render) = (ctx.props(), false);
+        for effect in effects {
+            let link = ctx.link().clone();
+            let send = move |input| link.send_message(Msg::Input(input));
+            match effect {
+                Effect::Render => should_render = true,
+                Effect::Paint => self.paint(ctx),
+                Effect::RequestFrame => {
+                    self.frame = Some(request_animation_frame(move |now_ms| send(Input::Frame(now_ms))));
+                }
+                Effect::CancelFrame => self.frame = None,
+                Effect::ScheduleRefresh => {
+                    let refresh = move || send(Input::RefreshPanels);
+                    self.refresh_timer.get_or_insert_with(|| Timeout::new(PANEL_REFRESH_DELAY_MS, refresh));
+                }
+                Effect::PanelsRefreshed => {
+                    self.refresh_timer = None;
+                    panic_screen::set_run_spec(&self.controller.session().read().spec().to_string());
+                }
+                Effect::ScheduleUrlUpdate => props.url_writer.schedule(self.controller.session().clone()),
+                Effect::ReplaceUrl(entry) => props.url_writer.flush(&entry),
+                Effect::PushUrl(entry) => route::push(&entry),
+                Effect::ShowRun(run) => props.on_show_run.emit(run),
+                Effect::Forward(intent) => props.on_intent.emit(intent),
+                Effect::FetchLesson(lab, id) => spawn_local(async move {
+                    let path = format!("lessons/{lab}.json");
+                    let text = fetch_lesson_source(&path, id).await.ok_or(path);
+                    send(Input::LessonLoaded(id, text));
+                }),
+                Effect::StoreCompletedLesson(lab, id) => progress::mark_completed(lab, id),
+                Effect::StorePrefersInspect(prefers_inspect) => {
+                    progress::set_prefers_inspect(prefers_inspect);
+                }
+                Effect::TogglePane(pane) => split_panes::toggle(pane),
+                Effect::HighlightSpacetime(highlight) => self.timeline.spacetime.set_highlight(highlight),
+                Effect::MarkSteps(steps, run) => self.timeline.spacetime.mark_steps(steps, *run),
+                Effect::Nudge(node, offset) => {
+                    if let Some(position) = self.diagrams.main.canvas.nudged(node, offset) {
+                        should_render |= self.send(ctx, Input::NodeNudged(position));
+                    }
+                }
+            }
+        }
+        should_render
+    }
+}
+
+/// Fetches one lesson's source from the JSON file that holds all lessons of a lab.
+async fn fetch_lesson_source(path: &str, id: &str) -> Option<String> {
+    let lessons = host::fetch_text(path).await.ok()?.as_string()?;
+    let lessons: serde_json::Value = serde_json::from_str(&lessons).ok()?;
+    Some(lessons.get(id)?.as_str()?.to_owned())
+}
