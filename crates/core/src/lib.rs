@@ -14,4 +14,4 @@ pub use protocol::{
     Command, Effect, Effects, Environment, Input, Message, NodeConfig, Note, Outcome, PlainData, Protocol,
     Reply, Timer, Uninhabited,
 };
-pub use rules::{DisabledRules, concat_rule_ids};
+pub use rules::{CitedRules, DisabledRules, concat_rule_ids};

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use crate::NodeId;
+use crate::rules::CitedRules;
 
 /// A value that is cloned, compared, hashed and serialised purely by content.
 ///
@@ -58,10 +59,9 @@ pub trait Reply: PlainData {
 pub trait Note: PlainData {
     /// Returns a short name, such as `became leader`.
     fn name(&self) -> &'static str;
-    /// Returns the ids of the protocol rules that were applied, most relevant first. The lab explains each
-    /// id.
-    fn rules(&self) -> &'static [&'static str] {
-        &[]
+    /// Returns the protocol rules that were applied, most relevant first. See [`cite!`](crate::cite).
+    fn rules(&self) -> CitedRules {
+        CitedRules::NONE
     }
     /// Returns whether the note records a final decision: an elected leader, a commit, an abort or a chosen
     /// value.

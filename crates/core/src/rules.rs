@@ -18,6 +18,50 @@ impl DisabledRules {
     }
 }
 
+/// The rules that a note cites, most relevant first. Create it with [`cite!`](crate::cite).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CitedRules(&'static [&'static str]);
+
+impl CitedRules {
+    /// No rule.
+    pub const NONE: Self = Self(&[]);
+
+    #[doc(hidden)]
+    pub const fn unchecked(ids: &'static [&'static str]) -> Self {
+        Self(ids)
+    }
+
+    /// Returns the rules' ids.
+    pub const fn ids(self) -> &'static [&'static str] {
+        self.0
+    }
+}
+
+/// Creates [`CitedRules`] from values of an enum that [`rules!`](crate::rules!) declared.
+///
+/// ```
+/// faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
+/// let cited = faultscope_core::cite![Rule::Retry];
+/// assert_eq!(cited.ids(), ["retry"]);
+/// ```
+///
+/// A misspelt rule does not compile, and neither does a string:
+///
+/// ```compile_fail,E0599
+/// faultscope_core::rules! { switchable { Retry = "retry", } descriptive {} }
+/// let cited = faultscope_core::cite![Rule::Rerty];
+/// ```
+///
+/// ```compile_fail,E0599
+/// let cited = faultscope_core::cite!["retry"];
+/// ```
+#[macro_export]
+macro_rules! cite {
+    ($($rule:expr),+ $(,)?) => {
+        const { $crate::CitedRules::unchecked(const { &[$($rule.id()),+] }) }
+    };
+}
+
 /// Concatenates the rule ids of a protocol and of the protocol it embeds. The const parameter is the total
 /// length.
 pub const fn concat_rule_ids<const ALL: usize>(
@@ -35,7 +79,7 @@ pub const fn concat_rule_ids<const ALL: usize>(
 }
 
 /// Declares a protocol's `Rule` enum. The first group lists rules that can be disabled, and the second lists
-/// rules that only label an event. Notes refer to a rule by its id, and the lab supplies its description.
+/// rules that only label an event. Notes [`cite!`] rules, and the lab's catalogue describes them.
 #[macro_export]
 macro_rules! rules {
     (
@@ -53,6 +97,11 @@ macro_rules! rules {
             pub const SWITCHABLE: &'static [&'static str] = &[$($id,)*];
             /// The ids of all rules, in index order.
             pub const ALL: &'static [&'static str] = &[$($id,)* $($event_id,)*];
+
+            /// Returns the id that names the rule in links, traces and the lab's catalogue.
+            pub const fn id(self) -> &'static str {
+                Self::ALL[self as usize]
+            }
         }
 
         const _: () = assert!(Rule::SWITCHABLE.len() <= 64);

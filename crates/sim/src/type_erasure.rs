@@ -177,7 +177,7 @@ impl<T: Note> PayloadKind<T> for NoteTag {
     fn metadata(value: &T) -> PayloadMetadata {
         PayloadMetadata {
             name: value.name(),
-            rules: value.rules(),
+            rules: value.rules().ids(),
             is_decision: value.is_decision(),
             skips_fingerprint: value.is_unhashed(),
             ..PayloadMetadata::default()

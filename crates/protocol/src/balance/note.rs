@@ -1,10 +1,10 @@
 //! Trace notes of the load balancing protocol and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::Algorithm;
 use super::message::Status;
+use super::{Algorithm, Rule};
 
 /// An event reported by a node. `number` is the client's request number, except in `TimedOut`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -69,28 +69,28 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Picked { algorithm: Algorithm::Random, .. } => &["pick-random", "skip-down"],
-            Self::Picked { algorithm: Algorithm::RoundRobin, .. } => &["pick-round-robin", "skip-down"],
+            Self::Picked { algorithm: Algorithm::Random, .. } => cite![Rule::Random, Rule::SkipDown],
+            Self::Picked { algorithm: Algorithm::RoundRobin, .. } => cite![Rule::RoundRobin, Rule::SkipDown],
             Self::Picked { algorithm: Algorithm::LeastConnections, .. } => {
-                &["pick-least-connections", "skip-down"]
+                cite![Rule::LeastConnections, Rule::SkipDown]
             }
-            Self::Picked { algorithm: Algorithm::TwoChoices, .. } => &["pick-two-choices", "skip-down"],
-            Self::Retried { .. } => &["redispatch"],
-            Self::OverBudget { .. } => &["retry-budget"],
-            Self::TurnedAway { .. } => &["no-server"],
-            Self::TimedOut { .. } => &["server-timeout", "count-out"],
-            Self::MarkedDown { .. } => &["mark-down"],
-            Self::Met { .. } | Self::MarkedUp { .. } => &["mark-up"],
-            Self::Ejected { .. } => &["eject"],
-            Self::Spared { .. } => &["ejection-limit"],
-            Self::TookOver => &["takeover"],
-            Self::LeaseOver { .. } => &["lease", "self-preservation"],
-            Self::Ended { .. } => &["answered"],
-            Self::Taken { .. } => &["connection-failure"],
+            Self::Picked { algorithm: Algorithm::TwoChoices, .. } => cite![Rule::TwoChoices, Rule::SkipDown],
+            Self::Retried { .. } => cite![Rule::Redispatch],
+            Self::OverBudget { .. } => cite![Rule::RetryBudget],
+            Self::TurnedAway { .. } => cite![Rule::Unavailable],
+            Self::TimedOut { .. } => cite![Rule::Timeout, Rule::CountOut],
+            Self::MarkedDown { .. } => cite![Rule::MarkDown],
+            Self::Met { .. } | Self::MarkedUp { .. } => cite![Rule::MarkUp],
+            Self::Ejected { .. } => cite![Rule::Eject],
+            Self::Spared { .. } => cite![Rule::EjectionLimit],
+            Self::TookOver => cite![Rule::Takeover],
+            Self::LeaseOver { .. } => cite![Rule::Lease, Rule::SelfPreservation],
+            Self::Ended { .. } => cite![Rule::Ended],
+            Self::Taken { .. } => cite![Rule::Taken],
             Self::BreakerOpened { .. } | Self::BreakerRejected { .. } | Self::BreakerClosed => {
-                &["circuit-breaker"]
+                cite![Rule::Breaker]
             }
         }
     }

@@ -1,9 +1,9 @@
 //! Notes emitted during atomic commit, and the rules each one cites.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::{Ballot, Decision, NoVoteReason, TransactionId};
+use super::{Ballot, Decision, NoVoteReason, Rule, TransactionId};
 
 /// The reason for a decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -215,31 +215,31 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Began { .. } => &["begin"],
-            Self::StaleBegin { .. } => &["begin-once"],
-            Self::VotedYes { .. } => &["vote-yes"],
-            Self::VotedNo { refusal: NoVoteReason::AskedByPeer, .. } => &["abort-before-vote"],
-            Self::VotedNo { .. } => &["vote-no"],
-            Self::StalePrepare { .. } => &["stale-prepare"],
+            Self::Began { .. } => cite![Rule::Begin],
+            Self::StaleBegin { .. } => cite![Rule::BeginOnce],
+            Self::VotedYes { .. } => cite![Rule::VoteYes],
+            Self::VotedNo { refusal: NoVoteReason::AskedByPeer, .. } => cite![Rule::AbortBeforeVote],
+            Self::VotedNo { .. } => cite![Rule::VoteNo],
+            Self::StalePrepare { .. } => cite![Rule::StalePrepare],
             Self::Decided { decision, cause, .. } => decision_rule(*decision, *cause),
-            Self::ReleasedLocks { .. } => &["release-locks"],
-            Self::Blocked { .. } => &["uncertain-asks"],
-            Self::PresumedAbort { .. } => &["presumed-abort"],
-            Self::ResentCommit { .. } => &["resend-commit"],
-            Self::Ended { .. } => &["end-after-acks"],
-            Self::CoordinatorRecovered { .. } => &["recover-coordinator"],
-            Self::ParticipantRecovered { .. } => &["recover-participant"],
-            Self::AskedPeers { .. } => &["ask-peers"],
-            Self::PreCommitted { .. } => &["pre-commit"],
-            Self::BecameBackup { .. } => &["elect-backup"],
-            Self::Undecided { .. } => &["recover-undecided"],
-            Self::TookOver { .. } => &["take-over"],
-            Self::Promised { .. } => &["phase-1"],
-            Self::Accepted { .. } => &["phase-2"],
-            Self::HeuristicDamage { .. } => &["heuristic-abort"],
-            Self::GaveUp { .. } => &[],
+            Self::ReleasedLocks { .. } => cite![Rule::KeepLocks],
+            Self::Blocked { .. } => cite![Rule::UncertainAsks],
+            Self::PresumedAbort { .. } => cite![Rule::PresumedAbort],
+            Self::ResentCommit { .. } => cite![Rule::ResendCommit],
+            Self::Ended { .. } => cite![Rule::EndAfterAcks],
+            Self::CoordinatorRecovered { .. } => cite![Rule::RecoverCoordinator],
+            Self::ParticipantRecovered { .. } => cite![Rule::RecoverParticipant],
+            Self::AskedPeers { .. } => cite![Rule::AskPeers],
+            Self::PreCommitted { .. } => cite![Rule::PreCommit],
+            Self::BecameBackup { .. } => cite![Rule::ElectBackup],
+            Self::Undecided { .. } => cite![Rule::RecoverUndecided],
+            Self::TookOver { .. } => cite![Rule::TakeOver],
+            Self::Promised { .. } => cite![Rule::Phase1],
+            Self::Accepted { .. } => cite![Rule::Phase2],
+            Self::HeuristicDamage { .. } => cite![Rule::HeuristicAbort],
+            Self::GaveUp { .. } => CitedRules::NONE,
         }
     }
 
@@ -248,19 +248,19 @@ impl faultscope_core::Note for Note {
     }
 }
 
-fn decision_rule(decision: Decision, cause: DecisionReason) -> &'static [&'static str] {
+fn decision_rule(decision: Decision, cause: DecisionReason) -> CitedRules {
     match (cause, decision) {
-        (DecisionReason::AllYes, _) => &["commit-on-all-yes", "force-commit"],
-        (DecisionReason::VotedNo(_), _) => &["abort-on-no"],
-        (DecisionReason::VoteTimeout, _) => &["vote-timeout"],
-        (DecisionReason::Silence, _) => &["silence-is-consent"],
-        (DecisionReason::OwnNo, _) => &["vote-no"],
-        (DecisionReason::Peer(_), _) => &["peer-decides"],
-        (DecisionReason::AllReady, _) => &["commit-on-acks", "force-commit"],
-        (DecisionReason::Backup, _) => &["backup-decides"],
-        (DecisionReason::Chosen, _) => &["chosen"],
-        (DecisionReason::Told, Decision::Commit) => &["obey-commit"],
-        (DecisionReason::Told, Decision::Abort) => &["obey-abort"],
-        (DecisionReason::Heuristic, _) => &["heuristic-abort"],
+        (DecisionReason::AllYes, _) => cite![Rule::CommitOnAllYes, Rule::ForceCommit],
+        (DecisionReason::VotedNo(_), _) => cite![Rule::AbortOnNo],
+        (DecisionReason::VoteTimeout, _) => cite![Rule::VoteTimeout],
+        (DecisionReason::Silence, _) => cite![Rule::SilenceIsConsent],
+        (DecisionReason::OwnNo, _) => cite![Rule::VoteNo],
+        (DecisionReason::Peer(_), _) => cite![Rule::PeerDecides],
+        (DecisionReason::AllReady, _) => cite![Rule::CommitOnAcks, Rule::ForceCommit],
+        (DecisionReason::Backup, _) => cite![Rule::BackupDecides],
+        (DecisionReason::Chosen, _) => cite![Rule::Chosen],
+        (DecisionReason::Told, Decision::Commit) => cite![Rule::ObeyCommit],
+        (DecisionReason::Told, Decision::Abort) => cite![Rule::ObeyAbort],
+        (DecisionReason::Heuristic, _) => cite![Rule::HeuristicAbort],
     }
 }

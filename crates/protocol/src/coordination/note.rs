@@ -1,8 +1,9 @@
 //! Notes emitted by the coordination service, and the rules each one cites.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
@@ -94,19 +95,19 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Stood { .. } => &["ensemble-stand"],
-            Self::Voted { .. } => &["ensemble-vote"],
-            Self::Won { .. } => &["ensemble-won"],
-            Self::Established { .. } => &["ensemble-established"],
-            Self::SteppedDown { .. } => &["ensemble-step-down"],
-            Self::Synchronized { .. } => &["ensemble-synchronized"],
-            Self::SessionOpened { .. } => &["session-opened"],
-            Self::SessionExpired { .. } => &["session-expired"],
-            Self::InDoubt { .. } => &["session-doubt"],
-            Self::WatchFired { .. } => &["watch-fired"],
-            Self::Retried { .. } => &["request-retry"],
+            Self::Stood { .. } => cite![Rule::Stand],
+            Self::Voted { .. } => cite![Rule::Vote],
+            Self::Won { .. } => cite![Rule::Won],
+            Self::Established { .. } => cite![Rule::Established],
+            Self::SteppedDown { .. } => cite![Rule::StepDown],
+            Self::Synchronized { .. } => cite![Rule::Synchronized],
+            Self::SessionOpened { .. } => cite![Rule::SessionOpened],
+            Self::SessionExpired { .. } => cite![Rule::SessionExpired],
+            Self::InDoubt { .. } => cite![Rule::SessionDoubt],
+            Self::WatchFired { .. } => cite![Rule::WatchFired],
+            Self::Retried { .. } => cite![Rule::RequestRetry],
         }
     }
 

@@ -1,9 +1,9 @@
 //! Trace notes of the failure detectors and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::DetectionMethod;
+use super::{DetectionMethod, Rule};
 
 /// An event reported by a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -47,21 +47,23 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Met { .. } => &["met"],
-            Self::Suspects { method: DetectionMethod::Heartbeat, .. } => &["silence"],
-            Self::Suspects { method: DetectionMethod::Ping, .. } => &["misses", "count-all", "await-ack"],
-            Self::Suspects { method: DetectionMethod::Phi, .. } => &["phi"],
-            Self::Suspects { method: DetectionMethod::Swim, .. } => &["suspect", "round-robin"],
-            Self::Trusts { .. } => &["heard-again", "ask-the-dead"],
-            Self::Restarted { .. } => &["new-life"],
-            Self::Learnt { .. } => &["learn-timeout"],
-            Self::AskedOthers { .. } => &["ping-req", "local-health"],
-            Self::Confirmed { .. } => &["confirmations"],
-            Self::Buried { .. } => &["faulty", "confirmations"],
-            Self::Refuted { .. } => &["refute"],
-            Self::KernelAnswered { .. } => &["kernel", "process-answers"],
+            Self::Met { .. } => cite![Rule::Met],
+            Self::Suspects { method: DetectionMethod::Heartbeat, .. } => cite![Rule::Silence],
+            Self::Suspects { method: DetectionMethod::Ping, .. } => {
+                cite![Rule::Misses, Rule::CountAll, Rule::AwaitAck]
+            }
+            Self::Suspects { method: DetectionMethod::Phi, .. } => cite![Rule::Phi],
+            Self::Suspects { method: DetectionMethod::Swim, .. } => cite![Rule::Suspect, Rule::RoundRobin],
+            Self::Trusts { .. } => cite![Rule::HeardAgain, Rule::AskTheDead],
+            Self::Restarted { .. } => cite![Rule::NewLife],
+            Self::Learnt { .. } => cite![Rule::LearnTimeout],
+            Self::AskedOthers { .. } => cite![Rule::Indirect, Rule::LocalHealth],
+            Self::Confirmed { .. } => cite![Rule::Confirmations],
+            Self::Buried { .. } => cite![Rule::Faulty, Rule::Confirmations],
+            Self::Refuted { .. } => cite![Rule::Refute],
+            Self::KernelAnswered { .. } => cite![Rule::Kernel, Rule::ProcessAnswers],
         }
     }
 

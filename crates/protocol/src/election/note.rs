@@ -1,8 +1,9 @@
 //! Trace events of the election protocols, and the rules that each refers to.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use crate::coordination;
 
 /// A trace event of an election.
@@ -122,25 +123,25 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Drew { .. } => &["draw"],
-            Self::Compared { .. } => &["greatest-leads", "ties-by-id"],
-            Self::Overwrote { .. } => &["last-heard-decides"],
-            Self::NobodyDraws { .. } => &["nobody-draws-again"],
-            Self::Started { .. } => &["bully-election"],
-            Self::Yielded { .. } => &["bully-ok"],
-            Self::Highest { .. } => &["bully-coordinator"],
-            Self::Listening => &["bully-listen"],
-            Self::StartedRing { .. } => &["ring-start"],
-            Self::Passed { .. } => &["ring-pass"],
-            Self::Swallowed { .. } => &["ring-swallow"],
-            Self::CameAround { .. } => &["ring-won"],
-            Self::Follows { .. } => &["new-leader"],
-            Self::Silent { .. } => &["leader-silent"],
-            Self::Leads { .. } => &["znode-lowest"],
-            Self::Watches { .. } => &["znode-watch"],
-            Self::HoldsHand => &["hold-your-hand"],
+            Self::Drew { .. } => cite![Rule::Draw],
+            Self::Compared { .. } => cite![Rule::GreatestLeads, Rule::TiesById],
+            Self::Overwrote { .. } => cite![Rule::LastHeardDecides],
+            Self::NobodyDraws { .. } => cite![Rule::NobodyDrawsAgain],
+            Self::Started { .. } => cite![Rule::BullyElection],
+            Self::Yielded { .. } => cite![Rule::BullyOk],
+            Self::Highest { .. } => cite![Rule::BullyCoordinator],
+            Self::Listening => cite![Rule::BullyListen],
+            Self::StartedRing { .. } => cite![Rule::RingStart],
+            Self::Passed { .. } => cite![Rule::RingPass],
+            Self::Swallowed { .. } => cite![Rule::RingSwallow],
+            Self::CameAround { .. } => cite![Rule::RingWon],
+            Self::Follows { .. } => cite![Rule::NewLeader],
+            Self::Silent { .. } => cite![Rule::LeaderSilent],
+            Self::Leads { .. } => cite![Rule::ZnodeLowest],
+            Self::Watches { .. } => cite![Rule::ZnodeWatch],
+            Self::HoldsHand => cite![Rule::HoldYourHand],
             Self::Service(note) => note.rules(),
         }
     }

@@ -1,8 +1,9 @@
 //! Trace notes of the failover protocol and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use crate::replication::Write;
 
 /// An event reported by a site, the witness or a client.
@@ -91,18 +92,18 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Acknowledged { .. } => &["both-sites", "flush-first"],
-            Self::Missed { .. } => &["detect"],
-            Self::Asked { .. } => &["second-look"],
-            Self::Decided { .. } => &["ask-witness", "up-to-date"],
-            Self::TakesOver { .. } | Self::Alone { .. } | Self::SteppedDown { .. } => &["new-epoch"],
-            Self::Started { .. } => &["start"],
-            Self::Rejoined { .. } | Self::Dropped { .. } => &["rejoin"],
-            Self::Resent => &["resend"],
-            Self::AddressExpired => &["look-up-again"],
-            Self::ClientRetried => &["client-retry"],
+            Self::Acknowledged { .. } => cite![Rule::BothSites, Rule::FlushFirst],
+            Self::Missed { .. } => cite![Rule::Detect],
+            Self::Asked { .. } => cite![Rule::SecondLook],
+            Self::Decided { .. } => cite![Rule::AskWitness, Rule::UpToDate],
+            Self::TakesOver { .. } | Self::Alone { .. } | Self::SteppedDown { .. } => cite![Rule::NewEpoch],
+            Self::Started { .. } => cite![Rule::Start],
+            Self::Rejoined { .. } | Self::Dropped { .. } => cite![Rule::Rejoin],
+            Self::Resent => cite![Rule::Resend],
+            Self::AddressExpired => cite![Rule::LookUpAgain],
+            Self::ClientRetried => cite![Rule::ClientRetry],
         }
     }
 

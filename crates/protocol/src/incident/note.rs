@@ -1,9 +1,10 @@
 //! Trace notes of the incident response protocol and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
+use super::Rule;
 use super::message::{ConsoleEvent, OperatorAction, ServiceVersion};
 
 /// An event reported by a node.
@@ -46,19 +47,19 @@ impl faultscope_core::Note for Note {
         self.into()
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Sold { .. } => &["in-turn"],
-            Self::Failed { .. } => &[],
-            Self::Retried { .. } => &["retry"],
-            Self::Ready { .. } | Self::Restarted { .. } => &["restart"],
-            Self::Crashed { .. } => &["backoff"],
-            Self::Alerted { .. } | Self::Passed => &["hold"],
-            Self::Located { .. } => &["locate", "follow-traces"],
-            Self::Placed { .. } => &["desired", "replace", "spread"],
-            Self::Stopped { .. } => &["desired"],
-            Self::Recovered | Self::Whole => &["measure"],
-            Self::Obeyed { .. } => &["obey"],
+            Self::Sold { .. } => cite![Rule::InTurn],
+            Self::Failed { .. } => CitedRules::NONE,
+            Self::Retried { .. } => cite![Rule::Retry],
+            Self::Ready { .. } | Self::Restarted { .. } => cite![Rule::Restart],
+            Self::Crashed { .. } => cite![Rule::Backoff],
+            Self::Alerted { .. } | Self::Passed => cite![Rule::Hold],
+            Self::Located { .. } => cite![Rule::Locate, Rule::FollowTraces],
+            Self::Placed { .. } => cite![Rule::Desired, Rule::Replace, Rule::Spread],
+            Self::Stopped { .. } => cite![Rule::Desired],
+            Self::Recovered | Self::Whole => cite![Rule::Measure],
+            Self::Obeyed { .. } => cite![Rule::Obey],
         }
     }
 

@@ -1,8 +1,9 @@
 //! Notes emitted by the lock protocols, and the rules each one cites.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::message::LockAttemptId;
 use crate::coordination;
 
@@ -159,24 +160,24 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Granted { .. } => &["grant"],
-            Self::MasterGranted { .. } => &["master-votes"],
-            Self::Denied { .. } => &["deny"],
-            Self::Overwrote { .. } => &["setex-overwrites"],
-            Self::NoMajority { .. } => &["no-majority"],
-            Self::Released { owner, whose } if owner == whose => &["release"],
-            Self::Released { .. } => &["plain-del"],
-            Self::Expired { .. } => &["expiry"],
-            Self::Acquired { .. } | Self::LetGo { .. } => &[],
-            Self::LeaseEnded { .. } => &["lease"],
-            Self::Accepted { .. } => &["read-modify-write"],
-            Self::TooLate { .. } | Self::Fenced { .. } => &["fence"],
-            Self::Promoted { .. } | Self::SteppedDown { .. } => &["promote"],
-            Self::StoreRestarted { .. } => &["restart"],
-            Self::Jeopardy { .. } | Self::Safe { .. } => &["jeopardy"],
-            Self::LockDelay => &["lock-delay"],
+            Self::Granted { .. } => cite![Rule::Grant],
+            Self::MasterGranted { .. } => cite![Rule::MasterVotes],
+            Self::Denied { .. } => cite![Rule::Deny],
+            Self::Overwrote { .. } => cite![Rule::SetExOverwrites],
+            Self::NoMajority { .. } => cite![Rule::NoMajority],
+            Self::Released { owner, whose } if owner == whose => cite![Rule::Release],
+            Self::Released { .. } => cite![Rule::PlainDel],
+            Self::Expired { .. } => cite![Rule::Expiry],
+            Self::Acquired { .. } | Self::LetGo { .. } => CitedRules::NONE,
+            Self::LeaseEnded { .. } => cite![Rule::Lease],
+            Self::Accepted { .. } => cite![Rule::ReadModifyWrite],
+            Self::TooLate { .. } | Self::Fenced { .. } => cite![Rule::Fence],
+            Self::Promoted { .. } | Self::SteppedDown { .. } => cite![Rule::Promote],
+            Self::StoreRestarted { .. } => cite![Rule::Restart],
+            Self::Jeopardy { .. } | Self::Safe { .. } => cite![Rule::Jeopardy],
+            Self::LockDelay => cite![Rule::LockDelay],
             Self::Service(note) => note.rules(),
         }
     }

@@ -1,9 +1,10 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
+use super::Rule;
 use super::data::{BlockId, Task};
 
 /// A protocol event reported by a node.
@@ -102,21 +103,21 @@ impl faultscope_core::Note for Note {
         self.into()
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Placed => &["two-racks"],
-            Self::SafeMode => &["safe-mode"],
-            Self::Began { .. } => &["action", "flat-map"],
-            Self::Dead { .. } => &["dead"],
-            Self::LostMap { .. } => &["map-again"],
-            Self::Copying { .. } => &["copy-again"],
-            Self::Missing { .. } => &["missing"],
-            Self::Backup { .. } => &["backup"],
-            Self::BackupWon { .. } | Self::Late { .. } => &["first-wins"],
-            Self::Renamed { .. } | Self::Appended { .. } => &["atomic-rename"],
-            Self::Raised { .. } => &["pairs"],
-            Self::GivenUp { .. } => &["give-up"],
-            Self::Finished { .. } => &[],
+            Self::Placed => cite![Rule::TwoRacks],
+            Self::SafeMode => cite![Rule::SafeMode],
+            Self::Began { .. } => cite![Rule::Action, Rule::FlatMap],
+            Self::Dead { .. } => cite![Rule::Dead],
+            Self::LostMap { .. } => cite![Rule::MapAgain],
+            Self::Copying { .. } => cite![Rule::CopyAgain],
+            Self::Missing { .. } => cite![Rule::Missing],
+            Self::Backup { .. } => cite![Rule::Backup],
+            Self::BackupWon { .. } | Self::Late { .. } => cite![Rule::FirstWins],
+            Self::Renamed { .. } | Self::Appended { .. } => cite![Rule::AtomicRename],
+            Self::Raised { .. } => cite![Rule::Pairs],
+            Self::GivenUp { .. } => cite![Rule::GiveUp],
+            Self::Finished { .. } => CitedRules::NONE,
         }
     }
 

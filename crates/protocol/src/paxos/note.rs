@@ -1,8 +1,9 @@
 //! Trace events of single-decree Paxos, and the rules that each refers to.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::ballot::{Ballot, Vote};
 
 /// A trace event of a Paxos node.
@@ -116,19 +117,19 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::BeganBallot { .. } => &["phase-1a"],
-            Self::Promised { .. } => &["phase-1b", "stable-storage"],
-            Self::ProposedOwn { .. } => &["phase-2a-free"],
-            Self::TookOver { .. } => &["phase-2a-bound"],
-            Self::Accepted { .. } => &["phase-2b", "stable-storage"],
-            Self::Refused { .. } => &["nack"],
-            Self::Overtaken { .. } => &["one-proposer"],
-            Self::TimedOut { .. } => &["silence"],
-            Self::Learned { .. } => &["chosen"],
-            Self::Asked { .. } => &["learner-query"],
-            Self::ClientRetried { .. } => &["client-retry"],
+            Self::BeganBallot { .. } => cite![Rule::Phase1a],
+            Self::Promised { .. } => cite![Rule::Phase1b, Rule::StableStorage],
+            Self::ProposedOwn { .. } => cite![Rule::Phase2aFree],
+            Self::TookOver { .. } => cite![Rule::Phase2aBound],
+            Self::Accepted { .. } => cite![Rule::Phase2b, Rule::StableStorage],
+            Self::Refused { .. } => cite![Rule::Nack],
+            Self::Overtaken { .. } => cite![Rule::OneProposer],
+            Self::TimedOut { .. } => cite![Rule::Silence],
+            Self::Learned { .. } => cite![Rule::Chosen],
+            Self::Asked { .. } => cite![Rule::LearnerQuery],
+            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
         }
     }
 

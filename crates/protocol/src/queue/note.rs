@@ -1,9 +1,9 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::TopicPartition;
+use super::{Rule, TopicPartition};
 
 /// The reason a broker qualified as leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -93,31 +93,31 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Elected { why: ElectionReason::InSync, .. } => &["elect"],
-            Self::Elected { why: ElectionReason::Eligible, .. } => &["eligible-leader"],
-            Self::Elected { .. } => &["unclean-election"],
-            Self::Fenced { .. } => &["fence"],
-            Self::Registered { .. } => &["restart"],
-            Self::IsrChanged { has_shrunk: true, .. } => &["isr-shrinks"],
-            Self::IsrChanged { .. } => &["isr-grows"],
-            Self::Truncated { .. } => &["truncate-by-epoch"],
-            Self::Committed { .. } => &["high-watermark"],
-            Self::Duplicate { .. } => &["deduplicate"],
-            Self::NotEnoughReplicas { .. } => &["min-isr"],
-            Self::Stale { .. } => &["epoch-per-transaction"],
-            Self::Decided { .. } => &["atomic-commit"],
-            Self::GaveUp { .. } => &["commit-is-retried"],
-            Self::Assigned { .. } => &["rebalance"],
-            Self::CommitRefused { .. } => &["member-epoch"],
-            Self::LeftGroup { .. } => &["poll-interval"],
+            Self::Elected { why: ElectionReason::InSync, .. } => cite![Rule::Elect],
+            Self::Elected { why: ElectionReason::Eligible, .. } => cite![Rule::EligibleLeader],
+            Self::Elected { .. } => cite![Rule::UncleanElection],
+            Self::Fenced { .. } => cite![Rule::Fence],
+            Self::Registered { .. } => cite![Rule::Restart],
+            Self::IsrChanged { has_shrunk: true, .. } => cite![Rule::IsrShrinks],
+            Self::IsrChanged { .. } => cite![Rule::IsrGrows],
+            Self::Truncated { .. } => cite![Rule::TruncateByEpoch],
+            Self::Committed { .. } => cite![Rule::HighWatermark],
+            Self::Duplicate { .. } => cite![Rule::Deduplicate],
+            Self::NotEnoughReplicas { .. } => cite![Rule::MinIsr],
+            Self::Stale { .. } => cite![Rule::EpochPerTransaction],
+            Self::Decided { .. } => cite![Rule::AtomicCommit],
+            Self::GaveUp { .. } => cite![Rule::CommitIsRetried],
+            Self::Assigned { .. } => cite![Rule::Rebalance],
+            Self::CommitRefused { .. } => cite![Rule::MemberEpoch],
+            Self::LeftGroup { .. } => cite![Rule::PollInterval],
             Self::BecameLeader { .. }
             | Self::Retried { .. }
             | Self::SentOff { .. }
             | Self::Expelled { .. }
             | Self::OffsetCommitted { .. }
-            | Self::Processed { .. } => &[],
+            | Self::Processed { .. } => CitedRules::NONE,
         }
     }
 

@@ -1,8 +1,9 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::replica::Subtree;
 
 /// A protocol event reported by a node.
@@ -59,21 +60,23 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Read { siblings: 0..=1, .. } => &["newest-version", "quorum"],
-            Self::Read { .. } => &["siblings"],
-            Self::PassedOn { .. } => &["quorum"],
-            Self::Writes { .. } => &["quorum", "newest-version"],
-            Self::WroteBack { .. } => &["write-back"],
-            Self::Repaired { .. } => &["read-repair"],
-            Self::AskedAgain { .. } => &["ask-again"],
-            Self::GaveUp { .. } => &["own-replicas", "quorum"],
+            Self::Read { siblings: 0..=1, .. } => cite![Rule::NewestVersion, Rule::Quorum],
+            Self::Read { .. } => cite![Rule::Siblings],
+            Self::PassedOn { .. } => cite![Rule::Quorum],
+            Self::Writes { .. } => cite![Rule::Quorum, Rule::NewestVersion],
+            Self::WroteBack { .. } => cite![Rule::WriteBack],
+            Self::Repaired { .. } => cite![Rule::ReadRepair],
+            Self::AskedAgain { .. } => cite![Rule::AskAgain],
+            Self::GaveUp { .. } => cite![Rule::OwnReplicas, Rule::Quorum],
             Self::AskedStandIn { .. } | Self::KeptHint { .. } | Self::HandedOver { .. } => {
-                &["hinted-handoff"]
+                cite![Rule::HintedHandoff]
             }
-            Self::Forgot { .. } => &["tombstone"],
-            Self::SameBranch { .. } | Self::OtherBranch { .. } | Self::Synced { .. } => &["anti-entropy"],
+            Self::Forgot { .. } => cite![Rule::Tombstone],
+            Self::SameBranch { .. } | Self::OtherBranch { .. } | Self::Synced { .. } => {
+                cite![Rule::AntiEntropy]
+            }
         }
     }
 

@@ -1,7 +1,9 @@
 //! Trace events of Raft, and the rules that each refers to.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
+
+use super::Rule;
 
 /// The reason for denying a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -165,31 +167,31 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::BecameCandidate { .. } => &["candidates-1", "followers-2", "random-timeout"],
-            Self::Voted { .. } => &["request-vote-2", "persistent-vote"],
-            Self::Refused { refusal: VoteDenialReason::StaleTerm, .. } => &["request-vote-1"],
-            Self::Refused { refusal: VoteDenialReason::HearsLeader, .. } => &["leader-memory"],
-            Self::Refused { refusal: VoteDenialReason::LogBehind, .. } => &["up-to-date"],
-            Self::Refused { .. } => &["request-vote-2"],
-            Self::BecameLeader { .. } => &["candidates-2"],
-            Self::SteppedDown { .. } => &["servers-2"],
-            Self::LogMismatch { .. } => &["append-entries-2"],
-            Self::Truncated { .. } => &["append-entries-3"],
-            Self::Appended { .. } => &["leaders-2"],
-            Self::Committed { .. } => &["leaders-4"],
-            Self::LearnedCommit { .. } => &["append-entries-5"],
-            Self::ClientRetried { .. } => &["client-retry"],
-            Self::AskedFirst { .. } => &["pre-vote", "followers-2", "random-timeout"],
-            Self::WouldVote { .. } => &["pre-vote"],
-            Self::ReadFromState { .. } => &["read"],
-            Self::TookSnapshot { .. } => &["snapshot"],
-            Self::InstalledSnapshot { .. } => &["install-snapshot"],
-            Self::ConfigAdopted { .. } => &["config", "config-own-term"],
-            Self::CatchingUp { .. } => &["catch-up"],
-            Self::HeardNoMajority { .. } => &["check-quorum"],
-            Self::AwaitsOwnTerm { .. } => &["own-term"],
+            Self::BecameCandidate { .. } => cite![Rule::Candidates1, Rule::Followers2, Rule::RandomTimeout],
+            Self::Voted { .. } => cite![Rule::RequestVote2, Rule::PersistentVote],
+            Self::Refused { refusal: VoteDenialReason::StaleTerm, .. } => cite![Rule::RequestVote1],
+            Self::Refused { refusal: VoteDenialReason::HearsLeader, .. } => cite![Rule::LeaderMemory],
+            Self::Refused { refusal: VoteDenialReason::LogBehind, .. } => cite![Rule::UpToDate],
+            Self::Refused { .. } => cite![Rule::RequestVote2],
+            Self::BecameLeader { .. } => cite![Rule::Candidates2],
+            Self::SteppedDown { .. } => cite![Rule::Servers2],
+            Self::LogMismatch { .. } => cite![Rule::AppendEntries2],
+            Self::Truncated { .. } => cite![Rule::AppendEntries3],
+            Self::Appended { .. } => cite![Rule::Leaders2],
+            Self::Committed { .. } => cite![Rule::Leaders4],
+            Self::LearnedCommit { .. } => cite![Rule::AppendEntries5],
+            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
+            Self::AskedFirst { .. } => cite![Rule::PreVote, Rule::Followers2, Rule::RandomTimeout],
+            Self::WouldVote { .. } => cite![Rule::PreVote],
+            Self::ReadFromState { .. } => cite![Rule::Read],
+            Self::TookSnapshot { .. } => cite![Rule::Snapshot],
+            Self::InstalledSnapshot { .. } => cite![Rule::InstallSnapshot],
+            Self::ConfigAdopted { .. } => cite![Rule::Config, Rule::ConfigOwnTerm],
+            Self::CatchingUp { .. } => cite![Rule::CatchUp],
+            Self::HeardNoMajority { .. } => cite![Rule::CheckQuorum],
+            Self::AwaitsOwnTerm { .. } => cite![Rule::OwnTerm],
         }
     }
 

@@ -1,8 +1,10 @@
 //! Trace notes of the rollback recovery protocol and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 use strum::IntoStaticStr;
+
+use super::Rule;
 
 /// An event reported by a branch.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
@@ -39,18 +41,18 @@ impl faultscope_core::Note for Note {
         self.into()
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Saved { .. } | Self::Discarded { .. } => &["together"],
-            Self::Tentative { .. } => &["silence", "together"],
-            Self::Recorded { .. } => &["marker-first"],
-            Self::Caught { .. } => &["channel-state"],
-            Self::Permanent { .. } => &["permanent"],
-            Self::Released { .. } => &["output-commit"],
-            Self::WentBack { .. } => &["restart"],
-            Self::Orphan { .. } => &["undo-orphans"],
-            Self::Ignored { .. } => &["drop-undone"],
-            Self::Replayed { .. } => &["replay", "log-first"],
+            Self::Saved { .. } | Self::Discarded { .. } => cite![Rule::Together],
+            Self::Tentative { .. } => cite![Rule::Silence, Rule::Together],
+            Self::Recorded { .. } => cite![Rule::MarkerFirst],
+            Self::Caught { .. } => cite![Rule::ChannelState],
+            Self::Permanent { .. } => cite![Rule::Permanent],
+            Self::Released { .. } => cite![Rule::OutputCommit],
+            Self::WentBack { .. } => cite![Rule::Restart],
+            Self::Orphan { .. } => cite![Rule::UndoOrphans],
+            Self::Ignored { .. } => cite![Rule::DropUndone],
+            Self::Replayed { .. } => cite![Rule::Replay, Rule::LogFirst],
         }
     }
 

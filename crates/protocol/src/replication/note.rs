@@ -1,8 +1,9 @@
 //! Events that nodes report, and the rules that each one illustrates.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::log::{Position, Write};
 
 /// A protocol event reported by a node.
@@ -114,21 +115,21 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Acknowledged { .. } => &["confirm", "flush-first"],
-            Self::Degraded { .. } | Self::Recovered => &["keep-waiting"],
-            Self::DoneHere { .. } => &["cancel"],
-            Self::Rewound { .. } => &["rewind"],
-            Self::Refused { .. } => &["in-order"],
-            Self::Resent { .. } => &["resend"],
-            Self::PulledAgain | Self::GaveUp { .. } => &["pull-again"],
-            Self::Suspected { .. } => &["detect"],
-            Self::Fenced { .. } | Self::SteppedDown { .. } => &["fence"],
-            Self::Chose { .. } => &["newest"],
-            Self::Promoted { .. } => &["own-epoch"],
-            Self::ClientRetried { .. } => &["client-retry"],
-            Self::AlreadyStored { .. } => &["retry-waits"],
+            Self::Acknowledged { .. } => cite![Rule::ConfirmLevel, Rule::FlushFirst],
+            Self::Degraded { .. } | Self::Recovered => cite![Rule::KeepWaiting],
+            Self::DoneHere { .. } => cite![Rule::Cancel],
+            Self::Rewound { .. } => cite![Rule::Rewind],
+            Self::Refused { .. } => cite![Rule::InOrder],
+            Self::Resent { .. } => cite![Rule::Resend],
+            Self::PulledAgain | Self::GaveUp { .. } => cite![Rule::PullAgain],
+            Self::Suspected { .. } => cite![Rule::Detect],
+            Self::Fenced { .. } | Self::SteppedDown { .. } => cite![Rule::Fence],
+            Self::Chose { .. } => cite![Rule::Newest],
+            Self::Promoted { .. } => cite![Rule::OwnEpoch],
+            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
+            Self::AlreadyStored { .. } => cite![Rule::RetryWaits],
         }
     }
 

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{CitedRules, NodeId, Outcome, cite};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
+use super::Rule;
 use super::view::{ChangeKind, View};
 
 /// The version of a value. When two copies of a key are merged, the greater version wins.
@@ -378,16 +379,18 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::ViewInstalled { .. } => &["newer-view", "distinct-nodes"],
-            Self::ChangeStarted { at_once: true, .. } => &["switch-at-once"],
-            Self::ChangeStarted { at_once: false, .. } => &["pending-ranges"],
-            Self::ReadsSwitched { .. } => &["copy-then-switch"],
-            Self::ChangeFinished { .. } => &["one-change"],
-            Self::KeysDropped { .. } => &["drop-last"],
-            Self::ReadMissed { .. } => &["all-miss"],
-            Self::JoinAborted { .. } | Self::ArcHandedOver { .. } | Self::KeysReceived { .. } => &[],
+            Self::ViewInstalled { .. } => cite![Rule::NewerView, Rule::DistinctNodes],
+            Self::ChangeStarted { at_once: true, .. } => cite![Rule::SwitchAtOnce],
+            Self::ChangeStarted { at_once: false, .. } => cite![Rule::PendingRanges],
+            Self::ReadsSwitched { .. } => cite![Rule::CopyThenSwitch],
+            Self::ChangeFinished { .. } => cite![Rule::OneChange],
+            Self::KeysDropped { .. } => cite![Rule::DropLast],
+            Self::ReadMissed { .. } => cite![Rule::AllMiss],
+            Self::JoinAborted { .. } | Self::ArcHandedOver { .. } | Self::KeysReceived { .. } => {
+                CitedRules::NONE
+            }
         }
     }
 

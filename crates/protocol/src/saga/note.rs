@@ -1,9 +1,9 @@
 //! Notes emitted by sagas, and the rules each one cites.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::{Order, StepAction};
+use super::{Order, Rule, StepAction};
 
 /// An observable protocol event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -66,27 +66,27 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Began { .. } => &["log-order"],
-            Self::Resumed { .. } => &["resume"],
-            Self::TurnedBack { by: None, .. } => &["try-timeout", "log-decision"],
-            Self::TurnedBack { .. } | Self::AllReserved { .. } => &["log-decision"],
-            Self::Ended { .. } => &["ended"],
+            Self::Began { .. } => cite![Rule::LogOrder],
+            Self::Resumed { .. } => cite![Rule::Resume],
+            Self::TurnedBack { by: None, .. } => cite![Rule::TryTimeout, Rule::LogDecision],
+            Self::TurnedBack { .. } | Self::AllReserved { .. } => cite![Rule::LogDecision],
+            Self::Ended { .. } => cite![Rule::Ended],
             Self::Acted { act, .. } => match act {
-                StepAction::Execute | StepAction::Publish => &["transaction", "outbox"],
-                StepAction::Compensate => &["compensation", "retry-compensation"],
-                StepAction::Try => &["try"],
-                StepAction::Confirm => &["confirm"],
-                StepAction::Cancel => &["cancel"],
+                StepAction::Execute | StepAction::Publish => cite![Rule::Transaction, Rule::Outbox],
+                StepAction::Compensate => cite![Rule::Compensation, Rule::RetryCompensation],
+                StepAction::Try => cite![Rule::Try],
+                StepAction::Confirm => cite![Rule::Confirm],
+                StepAction::Cancel => cite![Rule::Cancel],
             },
-            Self::Refused { .. } => &["refusal"],
-            Self::Repeated { .. } => &["idempotence"],
-            Self::EmptyCancel { .. } => &["empty-cancel"],
-            Self::LateTry { .. } => &["late-try"],
-            Self::Failed { .. } => &["retry-compensation"],
-            Self::StepTimedOut { .. } => &["step-timeout", "log-decision"],
-            Self::EmptyCompensation { .. } | Self::LateStep { .. } => &["late-step"],
+            Self::Refused { .. } => cite![Rule::Refusal],
+            Self::Repeated { .. } => cite![Rule::Idempotence],
+            Self::EmptyCancel { .. } => cite![Rule::EmptyCancel],
+            Self::LateTry { .. } => cite![Rule::LateTry],
+            Self::Failed { .. } => cite![Rule::RetryCompensation],
+            Self::StepTimedOut { .. } => cite![Rule::StepTimeout, Rule::LogDecision],
+            Self::EmptyCompensation { .. } | Self::LateStep { .. } => cite![Rule::LateStep],
         }
     }
 

@@ -99,7 +99,7 @@ fn random_max_never_reelects() {
     cluster.fire_all(&Timer::Detect);
     cluster.settle();
     assert_eq!(cluster.leaders(), [0; 0]);
-    assert!(cluster.notes.iter().any(|(_, note)| note.rules() == ["nobody-draws-again"]));
+    assert!(cluster.notes.iter().any(|(_, note)| note.rules().ids() == [Rule::NobodyDrawsAgain.id()]));
     assert_eq!(cluster.sent_count("NUMBER"), 6);
 }
 

@@ -191,7 +191,7 @@ fn every_rule_has_a_note() {
         Note::AddressExpired,
         Note::ClientRetried,
     ];
-    let named: BTreeSet<&str> = notes.iter().flat_map(Note::rules).copied().collect();
+    let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 

@@ -239,7 +239,7 @@ fn every_rule_has_a_note() {
         Note::Raised { split: 0 },
         Note::GivenUp { turn: 1, task },
     ];
-    let named: BTreeSet<&str> = notes.iter().flat_map(Note::rules).copied().collect();
+    let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 

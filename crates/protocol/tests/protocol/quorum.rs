@@ -232,7 +232,7 @@ fn every_rule_has_a_note() {
         Note::OtherBranch { branch, with },
         Note::Synced { key, with },
     ];
-    let named: BTreeSet<&str> = notes.iter().flat_map(Note::rules).copied().collect();
+    let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     let all: BTreeSet<&str> = Rule::ALL.iter().copied().collect();
     assert_eq!(all.difference(&named).copied().collect::<Vec<_>>(), ["stable-storage"]);
 }

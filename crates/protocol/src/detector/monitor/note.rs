@@ -1,8 +1,9 @@
 //! Trace notes of the monitoring protocol and the rules that they cite.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
+use super::Rule;
 use super::message::AlertKind;
 
 /// An event reported by a monitoring node.
@@ -44,17 +45,17 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Answers { .. } | Self::Silent { .. } => &["scrape"],
-            Self::WentStale { .. } => &["stale"],
-            Self::Forgotten { .. } => &["lookback"],
-            Self::Fires { cause: AlertKind::Restart, .. } => &["event"],
-            Self::Fires { .. } => &["hold"],
-            Self::Blames { .. } => &["blame", "trace-calls"],
-            Self::NobodyWatches => &["dead-mans-switch"],
-            Self::TakenForOver => &["resolve", "dead-mans-switch"],
-            Self::Told { .. } => &["group"],
+            Self::Answers { .. } | Self::Silent { .. } => cite![Rule::Scrape],
+            Self::WentStale { .. } => cite![Rule::Stale],
+            Self::Forgotten { .. } => cite![Rule::Lookback],
+            Self::Fires { cause: AlertKind::Restart, .. } => cite![Rule::Event],
+            Self::Fires { .. } => cite![Rule::Hold],
+            Self::Blames { .. } => cite![Rule::Blame, Rule::TraceCalls],
+            Self::NobodyWatches => cite![Rule::DeadMansSwitch],
+            Self::TakenForOver => cite![Rule::Resolve, Rule::DeadMansSwitch],
+            Self::Told { .. } => cite![Rule::Group],
         }
     }
 

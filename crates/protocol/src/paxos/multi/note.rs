@@ -1,9 +1,9 @@
 //! Trace events of Multi-Paxos, and the rules that each refers to.
 
-use faultscope_core::NodeId;
+use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
-use super::{Ballot, Entry};
+use super::{Ballot, Entry, Rule};
 
 /// A trace event of a Multi-Paxos node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -124,22 +124,22 @@ impl faultscope_core::Note for Note {
         }
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::BeganBallot { .. } => &["one-phase-1", "phase-1a"],
-            Self::Promised { .. } => &["phase-1b", "stable-storage"],
-            Self::BecameLeader { .. } | Self::Proposed { .. } => &["steady-state"],
-            Self::TookOver { .. } => &["phase-2a-bound"],
-            Self::FilledGap { .. } => &["gap-no-op"],
-            Self::Accepted { .. } => &["phase-2b", "stable-storage"],
-            Self::Refused { .. } => &["nack"],
-            Self::Overtaken { .. } => &["one-proposer"],
-            Self::TimedOut { .. } => &["silence"],
-            Self::Learned { .. } => &["chosen"],
-            Self::Suspected { .. } => &["leader-detector"],
-            Self::SteppedDown { .. } => &["step-down"],
-            Self::Asked { .. } => &["catch-up"],
-            Self::ClientRetried { .. } => &["client-retry"],
+            Self::BeganBallot { .. } => cite![Rule::OnePhase1, Rule::Phase1a],
+            Self::Promised { .. } => cite![Rule::Phase1b, Rule::StableStorage],
+            Self::BecameLeader { .. } | Self::Proposed { .. } => cite![Rule::SteadyState],
+            Self::TookOver { .. } => cite![Rule::Phase2aBound],
+            Self::FilledGap { .. } => cite![Rule::GapNoOp],
+            Self::Accepted { .. } => cite![Rule::Phase2b, Rule::StableStorage],
+            Self::Refused { .. } => cite![Rule::Nack],
+            Self::Overtaken { .. } => cite![Rule::OneProposer],
+            Self::TimedOut { .. } => cite![Rule::Silence],
+            Self::Learned { .. } => cite![Rule::Chosen],
+            Self::Suspected { .. } => cite![Rule::LeaderDetector],
+            Self::SteppedDown { .. } => cite![Rule::StepDown],
+            Self::Asked { .. } => cite![Rule::CatchUp],
+            Self::ClientRetried { .. } => cite![Rule::ClientRetry],
         }
     }
 

@@ -1,10 +1,11 @@
 //! Messages (named as in RabbitMQ), timers, commands, replies and notes of the work queue.
 
-use faultscope_core::{NodeId, Outcome};
+use faultscope_core::{CitedRules, NodeId, Outcome, cite};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
 use super::super::log::RecordId;
+use super::Rule;
 
 /// A message to or from the broker. `stamp` is a message ID, `place` a queue position and `times` a delivery
 /// count.
@@ -126,14 +127,14 @@ impl faultscope_core::Note for Note {
         self.into()
     }
 
-    fn rules(&self) -> &'static [&'static str] {
+    fn rules(&self) -> CitedRules {
         match self {
-            Self::Restored { .. } => &["confirm"],
-            Self::Requeued { .. } => &["requeue"],
-            Self::Removed { .. } => &["acknowledge"],
-            Self::Dropped { .. } => &["delivery-limit"],
-            Self::Duplicate { .. } => &["duplicate-window"],
-            Self::Processed { .. } | Self::Poisoned { .. } => &[],
+            Self::Restored { .. } => cite![Rule::Confirm],
+            Self::Requeued { .. } => cite![Rule::Requeue],
+            Self::Removed { .. } => cite![Rule::Acknowledge],
+            Self::Dropped { .. } => cite![Rule::DeliveryLimit],
+            Self::Duplicate { .. } => cite![Rule::DuplicateWindow],
+            Self::Processed { .. } | Self::Poisoned { .. } => CitedRules::NONE,
         }
     }
 

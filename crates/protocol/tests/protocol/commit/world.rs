@@ -69,7 +69,6 @@ impl TestOracle<Commit> for CommitOracle {
     }
 
     fn on_note(&mut self, id: NodeId, note: &Note) {
-        assert!(note.rules().iter().all(|rule| Rule::ALL.contains(rule)), "{note:?}");
         if let Note::VotedYes { transaction } = *note {
             self.yes_votes.insert((transaction, id));
         }

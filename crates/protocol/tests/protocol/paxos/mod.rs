@@ -285,7 +285,7 @@ fn every_rule_has_a_note() {
         Note::Asked { instance },
         Note::ClientRetried { instance, proposer: n(1) },
     ];
-    let named: BTreeSet<&str> = notes.iter().flat_map(Note::rules).copied().collect();
+    let named: BTreeSet<&str> = notes.iter().flat_map(|note| note.rules().ids()).copied().collect();
     assert_eq!(named, Rule::ALL.iter().copied().collect());
 }
 

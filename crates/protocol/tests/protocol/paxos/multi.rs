@@ -31,7 +31,7 @@ impl TestOracle<MultiPaxosNode> for AgreementOracle {
     }
 
     fn on_note(&mut self, id: NodeId, note: &Note) {
-        assert!(!note.rules().is_empty());
+        assert!(!note.rules().ids().is_empty());
         if let Note::Learned { slot, entry } = note
             && self.chosen.get(slot) != Some(entry)
         {

@@ -260,15 +260,6 @@ fn duplicate_command_is_applied_once() {
 }
 
 #[test]
-fn notes_refer_only_to_declared_rules() {
-    let cluster = Cluster::with_leader(3, Params::PAPER);
-    assert!(!cluster.notes.is_empty());
-    for (_, note) in &cluster.notes {
-        assert!(faultscope_core::Note::rules(note).iter().all(|rule| Rule::ALL.contains(rule)), "{note:?}");
-    }
-}
-
-#[test]
 fn new_leader_reappends_retried_command() {
     let mut cluster = Cluster::with_leader(3, Params::PAPER);
     let client = NodeId::client(1);
