@@ -6,6 +6,7 @@
 
 pub(crate) mod error;
 mod formatter;
+mod names;
 mod setting;
 pub(crate) mod text;
 
@@ -82,6 +83,7 @@ fn generate<'a>(
     let mut generated = Generator { file: file_name(path), ..Generator::default() };
     let entries = parse(text)?;
     entries.iter().try_for_each(|entry| generated.add_entry(entry))?;
+    generated.rule_check = names::rule_check(&generated.file, &entries)?;
     let Some(lab) = entries.iter().find(|entry| entry.keyword == "lab") else { return Ok(generated.items()) };
     if let Some(import) = child(lab, "import") {
         let (path, text) = resolve_import(import.rest)
@@ -127,6 +129,10 @@ struct Generator {
     command_names: String,
     arguments: String,
     functions: String,
+    property_ids: String,
+    evidence: String,
+    stall_reasons: String,
+    rule_check: String,
 }
 
 impl Generator {
@@ -139,20 +145,25 @@ impl Generator {
         match entry.keyword {
             // A property shared by several labs has its strings defined once, next to its monitor.
             "property" if id.contains("::") => {
-                self.properties += &format!("{location}faultscope_framework::lab::{id},\n");
+                let module = id.rsplit_once("::").unwrap_or_default().0;
+                self.properties += &format!("{location}faultscope_framework::lab::{module}::STRINGS,\n");
+                self.property_ids += &format!("{location}pub(crate) use faultscope_framework::lab::{id};\n");
             }
             "property" => {
-                let (title, [description, evidence]) =
-                    (text_expr(entry)?, text_exprs(entry, ["description", "evidence"])?);
+                let (title, [description]) = (text_expr(entry)?, text_exprs(entry, ["description"])?);
+                let mut finding = "None".to_owned();
+                if let Some(template) = child(entry, "evidence") {
+                    finding = format!("Some({})", text_expr(template)?);
+                    self.evidence += &names::evidence(template, &name, &location)?;
+                }
+                self.property_ids += &names::property_id(id, &name, &location);
                 self.properties += &format!(
-                    "faultscope_framework::lab::PropertyStrings {{ id: {id:?}, title: {title}, sentence: {description}, finding: {evidence} }},\n"
+                    "faultscope_framework::lab::PropertyStrings {{ id: {id:?}, title: {title}, sentence: {description}, finding: {finding} }},\n"
                 );
             }
+            "stall" => self.stall_reasons += &names::stall_reason(entry, &name, &location)?,
             "rule" => {
-                let heading = heading(entry);
-                let (id, source) = heading
-                    .split_once(", ")
-                    .ok_or_else(|| CodegenError::new(entry.line, "expected rule ID, SOURCE"))?;
+                let (id, source) = names::rule_heading(entry)?;
                 let description = text_expr(entry)?;
                 self.rules += &format!(
                     "faultscope_framework::lab::Rule {{ id: {id:?}, sentence: {description}, source: {source:?} }},\n"
@@ -253,7 +264,7 @@ impl Generator {
 
     /// Returns the source of all named constants and functions.
     fn items(&self) -> String {
-        let mut items = format!("{}{}", self.texts, self.functions);
+        let mut items = format!("{}{}{}", self.texts, self.functions, self.rule_check);
         if !self.settings.is_empty() {
             // A setting's type, bounds and default may name whatever the including module imports.
             items += &format!(
@@ -262,6 +273,9 @@ impl Generator {
             );
         }
         for (name, list) in [
+            ("property", &self.property_ids),
+            ("evidence", &self.evidence),
+            ("stall", &self.stall_reasons),
             ("variant", &self.variants),
             ("experiment", &self.experiments),
             ("command", &self.commands),
@@ -365,8 +379,8 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "experiment" => &["en:", "zh:", "question", "method", "source"],
         "scope" => &["modelled", "omitted"],
         "metric" => &["expression", "en:", "zh:"],
-        "rule" | "timer" | "legend" | "command" | "argument" | "text" | "claim" => LANGUAGES,
-        "message" | "field" => &[],
+        "rule" | "timer" | "legend" | "command" | "argument" | "text" | "stall" | "claim" => LANGUAGES,
+        "message" | "field" | "rules" => &[],
         "format" => return Ok(()),
         word => return Err(CodegenError::new(entry.line, format!("unknown block “{word}”"))),
     };
@@ -427,6 +441,8 @@ format note Note
   Freed|Lost  en: [by {name}|by nobody]  zh: 空 \\[1]
     let name = by.name
     optional name
+
+rules Rule
 ";
 
     fn generate_sample(text: &str) -> Result<String, CodegenError> {
@@ -480,6 +496,8 @@ format note Note
             ("  description", "  descripton", 3, "unexpected “descripton”"),
             ("    zh: {node} 在等\n", "", 4, "“zh:” is missing"),
             ("rule grant, Somebody 1999, §2", "rule grant", 8, "expected rule ID, SOURCE"),
+            ("rules Rule", "", 8, "a block `rules TYPE`"),
+            ("text waits", "rule grant, Nobody", 14, "“grant” is already described"),
             ("text waits", "txt waits", 14, "unknown block “txt”"),
             ("format note Note", "format Note", 16, "expected format NAME TYPE"),
             ("token=some", "token", 17, "expected FIELD=VALUE"),

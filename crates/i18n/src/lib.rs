@@ -36,6 +36,10 @@
 //! | Block | Defines | Children |
 //! |---|---|---|
 //! | `text ID`† | the constant `ID` | |
+//! | `property ID`† | `property::ID` and the struct `evidence::Id`; see below | `description`†, (`evidence`†) |
+//! | `property linearizability::LINEARIZABLE` | `property::LINEARIZABLE`, which the framework checks | |
+//! | `stall ID`† | the struct `stall::Id`, a reason why requests get no reply | |
+//! | `rules TYPE` | a compile-time check of the `rule` blocks against the enum `TYPE` | |
 //! | `format NAME TYPE` | the function `NAME` | see below |
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
 //! | `setting KEY`† | `setting::KEY` | `help`†, and see [Settings](#settings) |
@@ -47,12 +51,10 @@
 //! `variant::TWO_PHASE`. A `lab` may also have `keywords` for search, `lessons ID…` for its core path,
 //! `more-lessons ID…` for the others, `redirect OLD NEW` for each lesson that was merged into another,
 //! `renamed OLD NEW` for each lesson whose id changed, and `import NAME`, which adds the messages, rules and timers
-//! of `NAME.i18n`. These blocks become part of `LAB`:
+//! of `NAME.i18n`. The properties and these blocks become part of `LAB`:
 //!
 //! | Block | Describes | Children |
 //! |---|---|---|
-//! | `property ID`† | a checked property | `description`†, `evidence`† |
-//! | `property linearizability::STRINGS` | a property that the framework provides | |
 //! | `rule ID, SOURCE`† | a protocol rule | |
 //! | `message NAME ABBREVIATION COLOUR` | a message type, with a colour index | |
 //! | `timer NAME`† | a timer | |
@@ -98,6 +100,32 @@
 //! A choice has one `option ID VALUE`† per option, and a Rust type such as `bool` or a protocol's enum as its
 //! `type`. The value may be omitted if it is the enum's variant of the same name. Without a `type`, the block
 //! also defines the enum `setting::Key`. Without a `default`, the first option is the default.
+//!
+//! # Properties, evidence and rules
+//!
+//! Lab code never spells a property id, an evidence key or a rule id, so it cannot misspell one.
+//!
+//! ```text
+//! property money-conserved  en: …  zh: …
+//!   description  en: …  zh: …
+//!   evidence  en: The total is {sum} instead of {initial}  zh: …
+//! stall node-down  en: {node} is down  zh: …
+//! ```
+//!
+//! | To | Write |
+//! |---|---|
+//! | check the property | `property::MONEY_CONSERVED.always(state, observe)` |
+//! | claim it | `&[property::MONEY_CONSERVED]` |
+//! | report a violation | `Observation::violated(evidence::MoneyConserved { sum: &sum, initial: &100 })` |
+//! | draw the violation | `diagram.evidence(evidence::money_conserved::SUM)` |
+//! | explain a stall | `stall::NodeDown { node: &id }.reason()` |
+//!
+//! Each struct has one `&dyn Display` field per placeholder. The compiler warns about an id or struct that is
+//! never used. A liveness property has `evidence` only if its monitor reports an obligation, as in the playground.
+//! A `stall` text is in lower case and has no full stop.
+//!
+//! A catalogue with `rule` blocks names each of the protocol's enums of rules in a `rules` block, such as
+//! `rules faultscope_protocol::raft::Rule`. A rule without a block, or a block without a rule, does not compile.
 //!
 //! # Formatting enums
 //!

@@ -15,6 +15,7 @@ mod config;
 mod hash;
 pub mod linearizability;
 mod monitor;
+mod names;
 mod nemesis;
 mod network;
 mod node;
@@ -32,9 +33,9 @@ pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, Schedule
 pub use config::SimConfig;
 pub use hash::{KeyedRandom, StableHasher, stable_hash};
 pub use monitor::{
-    Evidence, FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property,
-    PropertyKind,
+    FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
 };
+pub use names::{Evidence, EvidenceKey, IntoEvidence, MonitorState, PropertyId};
 pub use nemesis::Nemesis;
 pub use network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, LinkSelector,

@@ -1,11 +1,12 @@
 //! Monitors that check properties of the global state after every step.
 
 use std::any::Any;
-use std::hash::{Hash, Hasher};
+use std::hash::Hasher;
 
 use serde_json::Value;
 
 use crate::hash::StableHasher;
+use crate::names::{Evidence, IntoEvidence, MonitorState, PropertyId};
 use crate::node::Node;
 use crate::world::{Step, World};
 
@@ -19,9 +20,6 @@ pub enum PropertyKind {
     /// A reachability property, which should hold at some step.
     Sometimes,
 }
-
-/// Named values that describe a violation or an example. Labs substitute them into a message.
-pub type Evidence = Vec<(&'static str, String)>;
 
 /// A monitor's result for one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,14 +43,14 @@ pub enum Observation {
 }
 
 impl Observation {
-    /// Creates [`Observation::Violated`] from named values.
-    pub fn violated(values: &[(&'static str, &dyn ToString)]) -> Self {
-        Self::Violated(to_evidence(values))
+    /// Creates [`Observation::Violated`] from a struct that the lab's catalogue generates.
+    pub fn violated(evidence: impl IntoEvidence) -> Self {
+        Self::Violated(evidence.into_evidence())
     }
 
-    /// Creates [`Observation::Witnessed`] from named values.
-    pub fn witnessed(values: &[(&'static str, &dyn ToString)]) -> Self {
-        Self::Witnessed(to_evidence(values))
+    /// Creates [`Observation::Witnessed`] from a struct that the lab's catalogue generates.
+    pub fn witnessed(evidence: impl IntoEvidence) -> Self {
+        Self::Witnessed(evidence.into_evidence())
     }
 
     /// Combines two observations of one step. Returns `self` if it is a violation or a witness, or if `next` is
@@ -70,10 +68,6 @@ impl Observation {
     pub fn most_severe(observations: impl Iterator<Item = Self>) -> Self {
         observations.fold(Self::NotApplicable, Self::combine)
     }
-}
-
-fn to_evidence(values: &[(&'static str, &dyn ToString)]) -> Evidence {
-    values.iter().map(|(name, value)| (*name, value.to_string())).collect()
 }
 
 /// Checks one property. Monitors are cloned into snapshots and are part of the search state.
@@ -112,14 +106,14 @@ pub struct FnMonitor<S> {
     observe_fn: fn(&mut S, &World, &Step) -> Observation,
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static> FnMonitor<S> {
+impl<S: MonitorState> FnMonitor<S> {
     /// Creates a monitor with the given initial state.
     pub fn boxed(state: S, observe_fn: fn(&mut S, &World, &Step) -> Observation) -> Box<dyn Monitor> {
         Box::new(Self { state, observe_fn })
     }
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static> Monitor for FnMonitor<S> {
+impl<S: MonitorState> Monitor for FnMonitor<S> {
     fn observe(&mut self, world: &World, step: &Step) -> Observation {
         (self.observe_fn)(&mut self.state, world, step)
     }
@@ -228,17 +222,17 @@ impl ChangeFilter {
 /// # mod heartbeat { include!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/doc/heartbeat.rs")); }
 /// use std::sync::Arc;
 ///
-/// use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Run, SimConfig};
+/// use faultscope_sim::{Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run, SimConfig};
 /// use heartbeat::Server;
 ///
 /// let monitor = FnMonitor::boxed((), |_state, world, _step| {
 ///     let mut servers = world.servers();
 ///     match servers.find(|node| node.machine::<Server>().is_some_and(|server| server.received > 3)) {
-///         Some(node) => Observation::Violated(vec![("node", node.id.to_string())]),
+///         Some(node) => Observation::Violated(Evidence::unchecked(&[("node", &node.id)])),
 ///         None => Observation::Held,
 ///     }
 /// });
-/// let properties = vec![Property::new("at-most-three", PropertyKind::Always, monitor)];
+/// let properties = vec![Property::new(PropertyId::unchecked("at-most-three"), PropertyKind::Always, monitor)];
 ///
 /// let mut run = Run::new(Arc::new(SimConfig { properties, ..heartbeat::config() }), Vec::new());
 /// run.play_until(1_000_000, u64::MAX);
@@ -287,9 +281,9 @@ impl Clone for Property {
 
 impl Property {
     /// Creates a property in its initial state.
-    pub fn new(id: &'static str, kind: PropertyKind, monitor: Box<dyn Monitor>) -> Self {
+    pub fn new(id: PropertyId, kind: PropertyKind, monitor: Box<dyn Monitor>) -> Self {
         Self {
-            id,
+            id: id.as_str(),
             kind,
             status: MonitorStatus::Undecided,
             premise_count: 0,
@@ -312,11 +306,6 @@ impl Property {
     #[must_use]
     pub fn with_snapshot_bytes(self, snapshot_bytes: u32) -> Self {
         Self { snapshot_bytes, ..self }
-    }
-
-    /// Creates an *eventually* property that has no obligation until a request is made.
-    pub fn eventually_on_request(id: &'static str, monitor: Box<dyn Monitor>) -> Self {
-        Self { had_obligation: false, ..Self::new(id, PropertyKind::Eventually, monitor) }
     }
 
     /// Updates the status after a step and returns whether the step violated the invariant. Violations are

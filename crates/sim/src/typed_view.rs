@@ -3,7 +3,6 @@
 //! A view is a `Copy` wrapper around a reference. It dereferences to the type-erased value and adds accessors
 //! that return `P`'s own types. In a world that runs another protocol, those accessors find nothing.
 
-use std::hash::Hash;
 use std::marker::PhantomData;
 use std::ops::Deref;
 
@@ -13,6 +12,7 @@ use serde_json::Value;
 
 use crate::hash::StableHasher;
 use crate::monitor::{Monitor, Observation};
+use crate::names::MonitorState;
 use crate::network::InFlightMessage;
 use crate::node::Node;
 use crate::type_erasure::{Payload, SYMMETRY_SUPPORTED};
@@ -184,7 +184,7 @@ pub struct TypedMonitor<S, P> {
     serializer: Option<fn(&S) -> Value>,
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static, P: Protocol> TypedMonitor<S, P> {
+impl<S: MonitorState, P: Protocol> TypedMonitor<S, P> {
     /// Creates a monitor with the given initial state.
     pub fn boxed(state: S, observe_fn: ObserveFn<S, P>) -> Box<dyn Monitor> {
         Box::new(Self { state, observe_fn, serializer: None })
@@ -201,7 +201,7 @@ impl<S: Clone + Hash + Send + Sync + 'static, P: Protocol> TypedMonitor<S, P> {
     }
 }
 
-impl<S: Clone + Hash + Serialize + Send + Sync + 'static, P: Protocol> TypedMonitor<S, P> {
+impl<S: MonitorState + Serialize, P: Protocol> TypedMonitor<S, P> {
     /// Creates a monitor that supports symmetry reduction through its state's `Serialize` impl, which must
     /// emit the entire state, with each node id as a standalone string.
     pub fn serializable(state: S, observe_fn: ObserveFn<S, P>) -> Box<dyn Monitor> {
@@ -212,7 +212,7 @@ impl<S: Clone + Hash + Serialize + Send + Sync + 'static, P: Protocol> TypedMoni
     }
 }
 
-impl<S: Clone + Hash + Send + Sync + 'static, P: Protocol> Monitor for TypedMonitor<S, P> {
+impl<S: MonitorState, P: Protocol> Monitor for TypedMonitor<S, P> {
     fn observe(&mut self, world: &World, step: &Step) -> Observation {
         (self.observe_fn)(&mut self.state, world.into(), step.into())
     }

@@ -12,9 +12,9 @@ use std::sync::Arc;
 
 use faultscope_core::{Command, Effects, Input, Message, NodeId, Note, Outcome, Protocol, Reply, Timer};
 use faultscope_sim::{
-    Action, ActionTime, ClientWorkload, DiskConfig, FaultKind, FnMonitor, Latency, Nemesis, NetworkConfig,
-    NodeSpec, Observation, ParseCommandError, Property, PropertyKind, Run, ScheduledAction, SimConfig,
-    Status, Step, StepKind, TypedFactory, World,
+    Action, ActionTime, ClientWorkload, DiskConfig, Evidence, FaultKind, FnMonitor, Latency, Nemesis,
+    NetworkConfig, NodeSpec, Observation, ParseCommandError, Property, PropertyId, PropertyKind, Run,
+    ScheduledAction, SimConfig, Status, Step, StepKind, TypedFactory, World,
 };
 use serde::Serialize;
 
@@ -174,7 +174,9 @@ fn monotone(seen: &mut Vec<u64>, world: &World, step: &Step) -> Observation {
     let index = usize::from(node.id.number());
     seen.resize(seen.len().max(index + 1), 0);
     match node.machine::<Toy>() {
-        Some(toy) if toy.count < seen[index] => Observation::Violated(vec![("node", node.id.to_string())]),
+        Some(toy) if toy.count < seen[index] => {
+            Observation::Violated(Evidence::unchecked(&[("node", &node.id)]))
+        }
         Some(toy) => {
             seen[index] = toy.count;
             Observation::Held
@@ -215,7 +217,7 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
         disk: DiskConfig { force_us: disk_us, lazy_us: 50_000 },
         manual: false,
         properties: vec![Property::new(
-            "monotone",
+            PropertyId::unchecked("monotone"),
             PropertyKind::Always,
             FnMonitor::boxed(Vec::new(), monotone),
         )],

@@ -19,7 +19,7 @@ pub use counterfactual::CounterfactualEdit;
 use counterfactual::apply_changes;
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, sort_by_key};
-use faultscope_sim::{Action, Run, RunSpec, ScheduledAction};
+use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
@@ -314,7 +314,7 @@ impl CauseSearch {
 
     /// Returns the nodes mentioned in the evidence.
     fn evidence_nodes(&self) -> Vec<NodeId> {
-        let evidence = self.verdict.evidence().into_iter().flatten();
+        let evidence = self.verdict.evidence().into_iter().flat_map(Evidence::iter);
         evidence.filter_map(|(_, value)| value.parse().ok()).collect()
     }
 

@@ -313,7 +313,7 @@ pub fn evaluate(
             evaluate_request_liveness(property, &state.world, end_us, is_over, needed_us)
         }
         (_, MonitorStatus::Satisfied { step, at_us }) => {
-            PropertyVerdict::Reached { step: *step, at_us: *at_us, evidence: Evidence::new() }
+            PropertyVerdict::Reached { step: *step, at_us: *at_us, evidence: Evidence::default() }
         }
         (PropertyKind::Always, MonitorStatus::Undecided) if property.premise_count == 0 => {
             PropertyVerdict::Inconclusive(InconclusiveReason::Vacuous)
@@ -344,7 +344,7 @@ fn evaluate_request_liveness(
         requested_us.is_some_and(|requested_us| end_us.saturating_sub(requested_us) >= needed_us);
     match (requested_us, property.status.step_and_time()) {
         (_, Some((step, at_us))) if !is_overdue => {
-            PropertyVerdict::Reached { step, at_us, evidence: Evidence::new() }
+            PropertyVerdict::Reached { step, at_us, evidence: Evidence::default() }
         }
         (Some(requested_us), _) => evaluate_pending(world, requested_us, end_us, is_over, needed_us),
         (None, _) if world.pending_commands().next().is_some() => {

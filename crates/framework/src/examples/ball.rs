@@ -6,13 +6,12 @@
 
 use faultscope_core::{Effects, Input, Protocol, Uninhabited};
 use faultscope_sim::{
-    FaultKind, Observation, Property, PropertyKind, StepKind, TypedFactory, TypedMonitor, TypedNode,
-    TypedStep, TypedWorld,
+    FaultKind, Observation, Property, StepKind, TypedFactory, TypedNode, TypedStep, TypedWorld,
 };
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 use crate::lab::appearance::{NodeAppearance, Outline};
 use crate::lab::i18n::Lang;
 use crate::lab::model::{LabAssumptions, LabModel, TypedCluster};
@@ -133,8 +132,10 @@ impl Protocol for Player {
 /// The ball lab and its two variants.
 pub static LAB: Lab = Lab {
     variants: &[
-        &variant::AGAIN.correct(ASSUMPTIONS, &["goes-on"]).row(BallModel { retries: true }),
-        &variant::ONCE.naive(COUNTEREXAMPLE, ASSUMPTIONS, &["goes-on"]).row(BallModel { retries: false }),
+        &variant::AGAIN.correct(ASSUMPTIONS, &[property::GOES_ON]).row(BallModel { retries: true }),
+        &variant::ONCE
+            .naive(COUNTEREXAMPLE, ASSUMPTIONS, &[property::GOES_ON])
+            .row(BallModel { retries: false }),
     ],
     preview_spec: "ball:again;r1;s1",
     opening: "ball:again;r1;s1;players=3",
@@ -181,7 +182,7 @@ impl LabModel for BallModel {
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {
-        vec![Property::new("goes-on", PropertyKind::Eventually, TypedMonitor::boxed((), observe_progress))]
+        vec![property::GOES_ON.eventually((), observe_progress)]
     }
 }
 

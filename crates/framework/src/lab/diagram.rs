@@ -20,7 +20,7 @@ mod track;
 
 use faultscope_core::NodeId;
 use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style};
-use faultscope_sim::{Evidence, MonitorStatus, Node, Property, World};
+use faultscope_sim::{Evidence, EvidenceKey, MonitorStatus, Node, Property, PropertyId, World};
 
 pub use self::chart::{Chart, Series};
 pub use self::chip::{Chip, ChipState, StripWindow};
@@ -150,11 +150,25 @@ impl<'a> Diagram<'a> {
         text.get(self.lang())
     }
 
-    /// Returns the time in microseconds and the evidence of the first violation of an invariant, if there has been
-    /// one. Returns `None` while a question is open, because it could reveal the answer.
-    pub fn violation(&self, property: &str) -> Option<(u64, &'a Evidence)> {
-        let found =
-            self.source.properties.iter().find(|known| known.id == property && known.is_violated())?;
+    /// Returns whether an invariant has been violated. Like the other reads of a violation, this finds none while a
+    /// question is open, because it could reveal the answer.
+    pub fn is_violated(&self, property: PropertyId) -> bool {
+        self.violation(property).is_some()
+    }
+
+    /// Returns the time of an invariant's first violation, in microseconds.
+    pub fn violated_at_us(&self, property: PropertyId) -> Option<u64> {
+        self.violation(property).map(|(at_us, _)| at_us)
+    }
+
+    /// Returns one value from the evidence of an invariant's first violation.
+    pub fn evidence(&self, key: EvidenceKey) -> Option<&'a str> {
+        key.find_in(self.violation(key.property())?.1)
+    }
+
+    fn violation(&self, property: PropertyId) -> Option<(u64, &'a Evidence)> {
+        let id = property.as_str();
+        let found = self.source.properties.iter().find(|known| known.id == id && known.is_violated())?;
         match &found.status {
             MonitorStatus::Triggered { at_us, evidence, .. } if !self.options.is_question_open => {
                 Some((*at_us, evidence))

@@ -10,20 +10,26 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome, Protocol};
 use faultscope_sim::linearizability::{History, Linearizability, Model};
 use faultscope_sim::{
-    HistorySource, Monitor, Observation, Payload, Property, PropertyKind, StableHasher, Step, StepKind,
-    World, stable_hash,
+    Evidence, EvidenceKey, HistorySource, Monitor, Observation, Payload, Property, PropertyId, PropertyKind,
+    StableHasher, Step, StepKind, World, stable_hash,
 };
 use serde_json::{Value, json};
 
 use crate::lab::PropertyStrings;
 use crate::strings;
 
+/// The property's id. A lab imports it with the catalogue block `property linearizability::LINEARIZABLE`.
+pub const LINEARIZABLE: PropertyId = PropertyId::unchecked("linearizable");
+
+/// The node that received the reply that no order explains.
+pub const NODE: EvidenceKey = EvidenceKey::unchecked(LINEARIZABLE, "node");
+
 /// The property's strings, to be listed by labs that claim it.
 pub const STRINGS: PropertyStrings = PropertyStrings {
-    id: "linearizable",
+    id: LINEARIZABLE.as_str(),
     title: strings::LINEARIZABILITY_TITLE,
     sentence: strings::LINEARIZABILITY_DESCRIPTION,
-    finding: strings::LINEARIZABILITY_VIOLATION,
+    finding: Some(strings::LINEARIZABILITY_VIOLATION),
 };
 
 /// An operation on one key.
@@ -89,7 +95,7 @@ pub struct HistoryAdapter<P: Protocol> {
 /// Creates the property. It is checked on every reply and violated by the first that admits no linearization.
 pub fn property<P: Protocol>(adapter: HistoryAdapter<P>) -> Property {
     Property::new(
-        STRINGS.id,
+        LINEARIZABLE,
         PropertyKind::Always,
         Box::new(Linearizable { adapter, keys: KeyHistories::default() }),
     )
@@ -241,10 +247,10 @@ impl KeyHistories {
         match verdict {
             Linearizability::Linearizable => Observation::Held,
             Linearizability::LimitExceeded(states) => Observation::LimitExceeded(states),
-            Linearizability::Violated => Observation::Violated(vec![
-                ("node", ended.node.to_string()),
-                ("what", format_call(&ended.key, ended.operation, outcome)),
-            ]),
+            Linearizability::Violated => Observation::Violated(Evidence::unchecked(&[
+                ("node", &ended.node),
+                ("what", &format_call(&ended.key, ended.operation, outcome)),
+            ])),
         }
     }
 
@@ -321,7 +327,7 @@ mod tests {
         let Observation::Violated(evidence) = read_after_two_writes(1) else {
             panic!("a stale read should be a violation")
         };
-        assert_eq!(evidence, [("node", "c2".to_owned()), ("what", "x → 1".to_owned())]);
+        assert_eq!(Vec::from_iter(evidence.iter()), [("node", "c2"), ("what", "x → 1")]);
     }
 
     #[test]

@@ -13,6 +13,7 @@ pub mod impact;
 pub mod linearizability;
 pub mod metric;
 pub mod model;
+pub mod names;
 pub mod on_call_console;
 pub mod open_error;
 pub mod request_liveness;
@@ -25,8 +26,8 @@ use std::sync::Arc;
 
 use faultscope_core::{NodeId, Protocol};
 use faultscope_sim::{
-    Evidence, Factory, FaultKind, InFlightMessage, Node, NodeSpec, Payload, Property, Recorder, SimState,
-    Step, TypedFactory, World,
+    Evidence, Factory, FaultKind, InFlightMessage, Node, NodeSpec, Payload, Property, PropertyId, Recorder,
+    SimState, Step, TypedFactory, World,
 };
 use serde_json::{Map, Value};
 
@@ -42,7 +43,7 @@ use crate::lab::appearance::{LegendSymbol, NodeAppearance};
 use crate::lab::cli_tool::Tool;
 use crate::lab::control::Control;
 use crate::lab::diagram::{Diagram, MessageStyle};
-use crate::lab::i18n::{Lang, LocalizedText, fill};
+use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
 use crate::strings;
@@ -183,8 +184,8 @@ impl Lab {
 
     /// Describes the evidence recorded when a property was violated or witnessed.
     pub fn describe_evidence(&self, id: &str, evidence: &Evidence, lang: Lang) -> String {
-        let values: Vec<(&str, &str)> = evidence.iter().map(|(key, value)| (*key, value.as_str())).collect();
-        self.property(id).map(|strings| fill(strings.finding.get(lang), &values)).unwrap_or_default()
+        let template = self.property(id).and_then(|strings| strings.finding);
+        template.map(|template| template.fill(lang, &Vec::from_iter(evidence.iter()))).unwrap_or_default()
     }
 
     /// Looks up a rule by id.
@@ -220,8 +221,9 @@ pub struct PropertyStrings {
     pub title: LocalizedText,
     /// A one-sentence statement of the property.
     pub sentence: LocalizedText,
-    /// A template that describes a violation or witness, with placeholders for the evidence.
-    pub finding: LocalizedText,
+    /// A template that describes a violation or witness, with placeholders for the evidence. `None` for a
+    /// liveness property that does not report its obligation.
+    pub finding: Option<LocalizedText>,
 }
 
 /// A protocol rule, paraphrased from its source.
@@ -319,9 +321,9 @@ pub struct VariantInfo {
     pub correctness: Correctness,
     /// The fault model.
     pub assumptions: Assumptions,
-    /// The ids of the properties claimed under these assumptions. For a naive variant, the properties that it
+    /// The properties claimed under these assumptions. For a naive variant, the properties that it
     /// appears to have and that the tests violate.
-    pub claims: &'static [&'static str],
+    pub claims: &'static [PropertyId],
     /// Pseudocode paraphrased from a tutorial. Empty if the variant is not based on one.
     pub code: &'static [CodeLine],
 }
@@ -368,7 +370,7 @@ impl VariantStrings {
     ///
     /// # Panics
     /// At compile time, if the strings declare a flaw.
-    pub const fn correct(self, assumptions: Assumptions, claims: &'static [&'static str]) -> VariantInfo {
+    pub const fn correct(self, assumptions: Assumptions, claims: &'static [PropertyId]) -> VariantInfo {
         assert!(self.flaw.is_none(), "a correct variant must not declare a flaw");
         let Self { id, title, sentence, code, .. } = self;
         VariantInfo { id, title, sentence, correctness: Correctness::Correct, assumptions, claims, code }
@@ -382,7 +384,7 @@ impl VariantStrings {
         self,
         broken_by: &'static str,
         assumptions: Assumptions,
-        claims: &'static [&'static str],
+        claims: &'static [PropertyId],
     ) -> VariantInfo {
         let Self { id, title, sentence, flaw: Some(flaw), code } = self else {
             panic!("a naive variant must declare a flaw");
@@ -559,7 +561,7 @@ pub trait Variant: Sync {
 
     /// Returns whether the variant claims the property `id`. Every variant claims request liveness.
     fn claims(&self, id: &str) -> bool {
-        id == request_liveness::STRINGS.id || self.info().claims.contains(&id)
+        id == request_liveness::STRINGS.id || self.info().claims.iter().any(|claim| claim.as_str() == id)
     }
 
     /// See [`LabView::STATE`].

@@ -3,8 +3,12 @@
 //! A closed-loop client always has a request outstanding, so a request is overdue only once it exceeds the
 //! variant's liveness timeout. Requests pending at a node when it crashes are abandoned.
 
+use std::fmt::Display;
+
 use faultscope_core::NodeId;
-use faultscope_sim::{FnMonitor, Observation, Property, PropertyKind, Status, Step, StepKind, World};
+use faultscope_sim::{
+    Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Status, Step, StepKind, World,
+};
 
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::schema::Settings;
@@ -12,39 +16,42 @@ use crate::lab::units::format_seconds;
 use crate::lab::{PropertyStrings, Variant, liveness_timeout_us};
 use crate::strings;
 
+/// The property's id.
+pub const ANSWERED: PropertyId = PropertyId::unchecked("answered");
+
 /// The property's strings. Labs do not list them among their own.
 pub const STRINGS: PropertyStrings = PropertyStrings {
-    id: "answered",
+    id: ANSWERED.as_str(),
     title: strings::LIVENESS_TITLE,
     sentence: strings::LIVENESS_DESCRIPTION,
-    finding: strings::LIVENESS_VIOLATION,
+    finding: None,
 };
 
 /// The reason why a request has no reply, as a localisable message.
+///
+/// A lab creates it from the struct that a `stall` block of its catalogue generates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StallReason {
     template: LocalizedText,
-    values: Vec<(&'static str, String)>,
+    values: Evidence,
 }
 
 impl StallReason {
-    /// Creates a reason from a lowercase template without a full stop, such as `{node} is down`, and its
-    /// placeholder values.
-    pub fn new(template: LocalizedText, values: &[(&'static str, &dyn ToString)]) -> Self {
-        Self { template, values: values.iter().map(|(name, value)| (*name, value.to_string())).collect() }
+    /// Creates a reason from a lowercase template without a full stop, such as `{node} is down`, without checking
+    /// that `values` match its placeholders.
+    pub fn unchecked(template: LocalizedText, values: &[(&'static str, &dyn Display)]) -> Self {
+        Self { template, values: Evidence::unchecked(values) }
     }
 
     /// Describes what a coding task's liveness property is still waiting for.
     pub(crate) fn from_obligation(variant: &dyn Variant, property: &Property) -> Option<Self> {
         let strings = variant.coding_task()?.lab.property(property.id)?;
-        Some(Self { template: strings.finding, values: property.obligation()? })
+        Some(Self { template: strings.finding?, values: property.obligation()? })
     }
 
     /// Formats the reason in `lang`.
     pub fn describe(&self, lang: Lang) -> String {
-        let values: Vec<(&str, &str)> =
-            self.values.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        self.template.fill(lang, &values)
+        self.template.fill(lang, &Vec::from_iter(self.values.iter()))
     }
 }
 
@@ -56,7 +63,7 @@ pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> 
     let timeout_us = liveness_timeout_us(variant, settings);
     let deadline = RequestDeadline { timeout_us, deadline_us: u64::MAX };
     has_clients
-        .then(|| Property::new(STRINGS.id, PropertyKind::Eventually, FnMonitor::boxed(deadline, observe)))
+        .then(|| Property::new(ANSWERED, PropertyKind::Eventually, FnMonitor::boxed(deadline, observe)))
 }
 
 /// The deadline of the oldest pending request, or `u64::MAX` if there is none.
@@ -93,14 +100,14 @@ pub fn stall_reason(variant: &dyn Variant, settings: &Settings, world: &World) -
             others().count() > 0 && others().all(|server| world.is_partitioned(server.id, id));
         let cannot_send = others().count() > 0 && others().all(|server| world.is_partitioned(id, server.id));
         Some(if node.status == Status::Paused {
-            StallReason::new(strings::LIVENESS_CALLER_PAUSED, &[("node", &id)])
+            StallReason::unchecked(strings::LIVENESS_CALLER_PAUSED, &[("node", &id)])
         } else if cannot_receive || cannot_send {
-            StallReason::new(strings::LIVENESS_CALLER_ISOLATED, &[("node", &id)])
+            StallReason::unchecked(strings::LIVENESS_CALLER_ISOLATED, &[("node", &id)])
         } else if others().all(|server| server.status != Status::Up) && others().count() > 0 {
-            StallReason::new(strings::LIVENESS_NO_SERVER, &[])
+            StallReason::unchecked(strings::LIVENESS_NO_SERVER, &[])
         } else {
             let waited = format_seconds(world.now_us().saturating_sub(requested_us));
-            StallReason::new(strings::LIVENESS_WAITING, &[("node", &id), ("time", &waited)])
+            StallReason::unchecked(strings::LIVENESS_WAITING, &[("node", &id), ("time", &waited)])
         })
     })
 }

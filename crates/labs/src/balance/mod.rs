@@ -18,11 +18,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::BalanceModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Balance>;
 type Node<'a> = TypedNode<'a, Balance>;
@@ -48,8 +48,14 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const CLAIMS: &[&str] =
-    &["down-gets-none", "answered-once", "littles-law", "dead-left-out", "up-stays-up", "healthy-answers"];
+const CLAIMS: &[PropertyId] = &[
+    property::DOWN_GETS_NONE,
+    property::ANSWERED_ONCE,
+    property::LITTLES_LAW,
+    property::DEAD_LEFT_OUT,
+    property::UP_STAYS_UP,
+    property::HEALTHY_ANSWERS,
+];
 
 const DEAD_SERVER_RUN: &str = "balance:no-checks;r1;s1;@1000000crash.n3";
 /// Counterexample: one slow request times out on all three servers and ejects them all.
@@ -82,11 +88,11 @@ static VARIANTS: &[&dyn Variant] = &[
         .row(BalanceModel)
         .preset(&[setting::CHECKS.preset(HealthChecking::Registry)]),
     &variant::NO_CHECKS
-        .naive(DEAD_SERVER_RUN, ASSUMPTIONS, &["dead-left-out"])
+        .naive(DEAD_SERVER_RUN, ASSUMPTIONS, &[property::DEAD_LEFT_OUT])
         .row(BalanceModel)
         .preset(&[setting::CHECKS.preset(HealthChecking::None)]),
     &variant::PASSIVE_CHECKS_ALONE
-        .naive(SLOW_REQUEST_RUN, ASSUMPTIONS, &["healthy-answers", "dead-left-out"])
+        .naive(SLOW_REQUEST_RUN, ASSUMPTIONS, &[property::HEALTHY_ANSWERS, property::DEAD_LEFT_OUT])
         .row(BalanceModel)
         .preset(&[
             setting::CHECKS.preset(HealthChecking::Passive),
@@ -94,14 +100,15 @@ static VARIANTS: &[&dyn Variant] = &[
             setting::RETRIES.preset(2),
             without![Rule::EjectionLimit],
         ]),
-    &variant::RETRY_STORM.naive(RETRY_STORM_RUN, ASSUMPTIONS, &["healthy-answers"]).row(BalanceModel).preset(
-        &[
+    &variant::RETRY_STORM
+        .naive(RETRY_STORM_RUN, ASSUMPTIONS, &[property::HEALTHY_ANSWERS])
+        .row(BalanceModel)
+        .preset(&[
             setting::WORKERS.preset(1),
             setting::SERVICE_US.preset(50_000),
             setting::RETRIES.preset(2),
             without![Rule::RetryBudget],
-        ],
-    ),
+        ]),
 ];
 
 static ROUND_ROBIN: VariantRow<BalanceModel> =

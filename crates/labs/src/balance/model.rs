@@ -16,7 +16,7 @@ use faultscope_protocol::balance::{
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, command_name, setting};
+use super::strings::{argument, command, command_name, setting, stall};
 use super::{World, properties, query};
 
 /// The model of the load balancing protocol.
@@ -119,7 +119,7 @@ impl LabModel for BalanceModel {
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
-        query::active_balancer(world).is_none().then(|| StallReason::new(strings::NO_BALANCER, &[]))
+        query::active_balancer(world).is_none().then(|| stall::NoBalancer.reason())
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {

@@ -5,11 +5,9 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Balancer, HealthChecking, Message, Note, REGISTRY, SERVER, Status,
 };
-use faultscope_sim::{
-    Action, ActiveFault, Observation, Property, PropertyKind, Status as NodeStatus, StepKind, TypedMonitor,
-};
+use faultscope_sim::{Action, ActiveFault, Observation, Property, Status as NodeStatus, StepKind};
 
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World, query};
 
 /// Returns all properties of the lab.
@@ -23,34 +21,14 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         QuietPeriod { required_us: settle_us(settings), last_fault_us: None, scope: DisturbingFaults::All };
     let registered = QuietPeriod { scope: DisturbingFaults::AllButRegistry, ..settled.clone() };
     vec![
-        Property::new(
-            "down-gets-none",
-            PropertyKind::Always,
-            TypedMonitor::boxed((), no_request_to_down_server),
-        ),
-        Property::new(
-            "answered-once",
-            PropertyKind::Always,
-            TypedMonitor::boxed(OutstandingRequests::default(), answered_once),
-        ),
-        Property::new(
-            "littles-law",
-            PropertyKind::Always,
-            TypedMonitor::boxed(SojournByBalancer::default(), littles_law),
-        ),
-        Property::new(
-            "dead-left-out",
-            PropertyKind::Always,
-            TypedMonitor::boxed(detected, dead_server_excluded),
-        ),
-        Property::new("up-stays-up", PropertyKind::Always, TypedMonitor::boxed(registered, up_stays_up)),
-        Property::new(
-            "healthy-answers",
-            PropertyKind::Always,
-            TypedMonitor::boxed((settled, Vec::new()), responds_when_healthy),
-        ),
-        Property::new("all-out", PropertyKind::Sometimes, TypedMonitor::boxed((), all_servers_excluded)),
-        Property::new("burst", PropertyKind::Sometimes, TypedMonitor::boxed((), burst)),
+        property::DOWN_GETS_NONE.always((), no_request_to_down_server),
+        property::ANSWERED_ONCE.always(OutstandingRequests::default(), answered_once),
+        property::LITTLES_LAW.always(SojournByBalancer::default(), littles_law),
+        property::DEAD_LEFT_OUT.always(detected, dead_server_excluded),
+        property::UP_STAYS_UP.always(registered, up_stays_up),
+        property::HEALTHY_ANSWERS.always((settled, Vec::new()), responds_when_healthy),
+        property::ALL_OUT.sometimes((), all_servers_excluded),
+        property::BURST.sometimes((), burst),
     ]
 }
 
@@ -149,7 +127,11 @@ fn no_request_to_down_server((): &mut (), world: World<'_>, step: Step<'_>) -> O
     };
     let Some(server) = servers.next() else { return Observation::NotApplicable };
     let is_available = balancer.backends.iter().any(|backend| backend.id == server && backend.is_available());
-    if is_available { Observation::Held } else { Observation::Violated(vec![("server", server.to_string())]) }
+    if is_available {
+        Observation::Held
+    } else {
+        Observation::violated(evidence::DownGetsNone { server: &server })
+    }
 }
 
 /// Outstanding requests, by client and request number.
@@ -163,7 +145,7 @@ fn answered_once(open: &mut OutstandingRequests, world: World<'_>, step: Step<'_
         return Observation::NotApplicable;
     }
     let violation =
-        |number: u64| Observation::Violated(vec![("client", id.to_string()), ("number", number.to_string())]);
+        |number: u64| Observation::violated(evidence::AnsweredOnce { client: &id, number: &number });
     let mut observation = Observation::NotApplicable;
     for ended in step.notes() {
         let Note::Ended { number, .. } = *ended else { continue };
@@ -242,7 +224,10 @@ fn littles_law(sojourns: &mut SojournByBalancer, world: World<'_>, step: Step<'_
         return observation;
     }
     let ms = |us: u64| (us / 1_000).to_string();
-    Observation::Violated(vec![("counted", ms(totals.area_us)), ("stayed", ms(total_sojourn_us))])
+    Observation::violated(evidence::LittlesLaw {
+        counted: &ms(totals.area_us),
+        stayed: &ms(total_sojourn_us),
+    })
 }
 
 /// Checks that a dead server receives no requests after the detection deadline.
@@ -269,7 +254,7 @@ fn dead_server_excluded(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_
         return Observation::NotApplicable;
     }
     let dead_ms = dead_us / 1_000;
-    Observation::Violated(vec![("server", server.id.to_string()), ("ms", dead_ms.to_string())])
+    Observation::violated(evidence::DeadLeftOut { server: &server.id, ms: &dead_ms })
 }
 
 /// Checks that a server that has long been healthy is not marked down.
@@ -285,7 +270,7 @@ fn up_stays_up(quiet: &mut QuietPeriod, world: World<'_>, step: Step<'_>) -> Obs
         Some(server)
             if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) =>
         {
-            Observation::Violated(vec![("server", server.to_string())])
+            Observation::violated(evidence::UpStaysUp { server: &server })
         }
         _ if forwarded_requests(world, step).is_some_and(|(_, mut servers)| servers.next().is_some()) => {
             Observation::Held
@@ -314,10 +299,7 @@ fn responds_when_healthy(
         } else if matches!(status, Status::Ok | Status::Error) {
             observation = Observation::Held;
         } else if quiet.has_elapsed(world) && world.active_faults().is_empty() && !has_bad_server(world) {
-            return Observation::Violated(vec![
-                ("client", id.to_string()),
-                ("status", status.code().to_string()),
-            ]);
+            return Observation::violated(evidence::HealthyAnswers { client: &id, status: &status.code() });
         }
     }
     observation
@@ -337,7 +319,7 @@ fn all_servers_excluded((): &mut (), world: World<'_>, _: Step<'_>) -> Observati
     if query::available_count(balancer) > 0 || !balancer.backends.iter().all(|backend| is_up(backend.id)) {
         return Observation::NotApplicable;
     }
-    Observation::Witnessed(vec![("balancer", id.to_string())])
+    Observation::witnessed(evidence::AllOut { balancer: &id })
 }
 
 /// The number of consecutive requests to one server that counts as a burst.
@@ -352,10 +334,7 @@ fn burst((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
         Some(server)
             if balancer.consecutive_picks >= BURST_LENGTH && query::available_count(balancer) > 1 =>
         {
-            Observation::Witnessed(vec![
-                ("server", server.to_string()),
-                ("count", balancer.consecutive_picks.to_string()),
-            ])
+            Observation::witnessed(evidence::Burst { server: &server, count: &balancer.consecutive_picks })
         }
         _ => Observation::NotApplicable,
     }

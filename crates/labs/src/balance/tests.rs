@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
-use faultscope_protocol::balance::{Balance, Message, Note, Rule};
+use faultscope_protocol::balance::{Balance, Message, Note};
 use faultscope_sim::{History, MonitorStatus, Status, StepKind};
 
 use super::LAB;
@@ -172,12 +172,6 @@ fn slow_start_prevents_burst() {
     };
     assert!(has_burst("0"));
     assert!(!has_burst("5000000"));
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect::<BTreeSet<_>>());
 }
 
 #[test]

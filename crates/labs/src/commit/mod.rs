@@ -18,12 +18,12 @@ use faultscope_framework::lab::schema::Preset;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
 use self::experiments::costs;
 use self::model::CommitModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Commit>;
 type Node<'a> = TypedNode<'a, Commit>;
@@ -42,10 +42,19 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved"];
+const CLAIMS: &[PropertyId] =
+    &[property::AC1, property::AC2, property::AC3, property::AC4, property::AC5, property::MONEY_CONSERVED];
 
 /// The claims of 3PC, whose backup coordinator also prevents blocking.
-const NONBLOCKING_CLAIMS: &[&str] = &["ac1", "ac2", "ac3", "ac4", "ac5", "money-conserved", "nonblocking"];
+const NONBLOCKING_CLAIMS: &[PropertyId] = &[
+    property::AC1,
+    property::AC2,
+    property::AC3,
+    property::AC4,
+    property::AC5,
+    property::MONEY_CONSERVED,
+    property::NONBLOCKING,
+];
 
 /// n1 crashes after deciding but before the participants acknowledge.
 const FORGETFUL_COUNTEREXAMPLE: &str =
@@ -70,16 +79,20 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(
             "commit:impatient;r1;s14;@460000latency.n1-n4.455670",
             ASSUMPTIONS,
-            &["ac1", "money-conserved"],
+            &[property::AC1, property::MONEY_CONSERVED],
         )
         .row(CommitModel { protocol: Protocol::TwoPhase })
         .preset(&[without![Rule::UncertainAsks]]),
     &variant::FORGETFUL_COORDINATOR
-        .naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &["ac1", "ac2"])
+        .naive(FORGETFUL_COUNTEREXAMPLE, ASSUMPTIONS, &[property::AC1, property::AC2])
         .row(CommitModel { protocol: Protocol::TwoPhase })
         .preset(&[without![Rule::ForceCommit]]),
     &variant::SILENCE_IS_CONSENT
-        .naive("commit:silence-is-consent;r1;s7;@400000crash.n2", ASSUMPTIONS, &["ac3", "money-conserved"])
+        .naive(
+            "commit:silence-is-consent;r1;s7;@400000crash.n2",
+            ASSUMPTIONS,
+            &[property::AC3, property::MONEY_CONSERVED],
+        )
         .row(CommitModel { protocol: Protocol::TwoPhase })
         .preset(&[without![Rule::CommitOnAllYes]]),
 ];

@@ -15,7 +15,7 @@ use faultscope_protocol::commit::{
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, command_name, setting};
+use super::strings::{argument, command, command_name, setting, stall};
 use super::{World, properties, query};
 
 /// Delay before an unforced write becomes durable.
@@ -76,8 +76,7 @@ impl LabModel for CommitModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let (blocked, locks) = query::blocked_totals(world);
-        (blocked > 0)
-            .then(|| StallReason::new(strings::UNDECIDED, &[("blocked", &blocked), ("locks", &locks)]))
+        (blocked > 0).then(|| stall::Undecided { blocked: &blocked, locks: &locks }.reason())
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

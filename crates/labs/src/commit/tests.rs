@@ -6,9 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_protocol::commit::{
-    Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
-};
+use faultscope_protocol::commit::{Decision, Message, Note, ParticipantRecord, Reply, Stable, TransactionId};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
 use faultscope_testing::by_tier;
 use serde_json::Value;
@@ -120,7 +118,8 @@ fn blocked_locks_are_counted() {
 fn naive_variants_violate_their_listed_properties() {
     for name in ["impatient", "forgetful-coordinator", "silence-is-consent"] {
         for claim in LAB.variant(name).expect("the variant should exist").info().claims {
-            let breaks = |seed: &u64| check_seed(name, *seed).violations().any(|result| result.id == *claim);
+            let breaks =
+                |seed: &u64| check_seed(name, *seed).violations().any(|result| result.id == claim.as_str());
             let seed = (0..100).find(breaks);
             println!("{name} breaks {claim} with seed {seed:?}");
             assert!(seed.is_some(), "{name}: {claim}");
@@ -321,12 +320,6 @@ fn acknowledgement_is_not_a_decision() {
         let reversed = report.properties.iter().find(|result| result.id == "ac2");
         assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);
     }
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: Vec<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL);
 }
 
 #[test]

@@ -19,11 +19,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::DetectorModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Member>;
 type Node<'a> = TypedNode<'a, Member>;
@@ -47,11 +47,7 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const COMPLETENESS: &str = "completeness";
-const ACCURACY: &str = "accuracy";
-const RESTART_NOTICED: &str = "restart-noticed";
-const FLAPPING_SEEN: &str = "flapping-seen";
-const CLAIMS: &[&str] = &[COMPLETENESS, ACCURACY, RESTART_NOTICED];
+const CLAIMS: &[PropertyId] = &[property::COMPLETENESS, property::ACCURACY, property::RESTART_NOTICED];
 
 /// Counterexample: a process hangs while its kernel accepts connections.
 const HUNG_PROCESS_RUN: &str = "detector:tcp-check;r1;s1;@1182000do.n3.hang";
@@ -65,25 +61,28 @@ const FLAPPING_RUN: &str = "detector:n-in-a-row;r1;s1;latency_us=2000-2000;@1000
 static VARIANTS: &[&dyn Variant] = &[
     &HEARTBEAT,
     &variant::PING
-        .correct(ASSUMPTIONS, &[COMPLETENESS, ACCURACY, RESTART_NOTICED, FLAPPING_SEEN])
+        .correct(
+            ASSUMPTIONS,
+            &[property::COMPLETENESS, property::ACCURACY, property::RESTART_NOTICED, property::FLAPPING_SEEN],
+        )
         .row(DetectorModel)
         .preset(&[setting::METHOD.preset(DetectionMethod::Ping)]),
     &PHI,
     &SWIM,
     &variant::EAGER
-        .naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[ACCURACY])
+        .naive(EAGER_TIMEOUT_RUN, ASSUMPTIONS, &[property::ACCURACY])
         .row(DetectorModel)
         .preset(&[setting::TIMEOUT_US.preset(202_000), without![Rule::LearnTimeout]]),
     &variant::TCP_CHECK
-        .naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[COMPLETENESS])
+        .naive(HUNG_PROCESS_RUN, ASSUMPTIONS, &[property::COMPLETENESS])
         .row(DetectorModel)
         .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::ProcessAnswers]]),
     &variant::N_IN_A_ROW
-        .naive(FLAPPING_RUN, ASSUMPTIONS, &[FLAPPING_SEEN])
+        .naive(FLAPPING_RUN, ASSUMPTIONS, &[property::FLAPPING_SEEN])
         .row(DetectorModel)
         .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::CountAll]]),
     &variant::SEND_ONLY
-        .naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[COMPLETENESS])
+        .naive(DEAD_MEMBER_RUN, ASSUMPTIONS, &[property::COMPLETENESS])
         .row(DetectorModel)
         .preset(&[setting::METHOD.preset(DetectionMethod::Ping), without![Rule::AwaitAck]]),
     &monitor::SCRAPE,

@@ -6,10 +6,10 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
-use faultscope_sim::{Evidence, Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use super::query::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
@@ -21,23 +21,19 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         has_false_suspicion: false,
     };
     let mut properties = vec![
-        Property::new("completeness", PropertyKind::Always, TypedMonitor::boxed(dead, completeness)),
-        Property::new("accuracy", PropertyKind::Eventually, TypedMonitor::boxed(tracker, accuracy)),
-        Property::new("restart-noticed", PropertyKind::Always, TypedMonitor::boxed((), restart_noticed)),
-        Property::new(
-            "detected",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(DeadMembers::default(), detected),
-        ),
-        Property::new("mistake", PropertyKind::Sometimes, TypedMonitor::boxed((), false_suspicion)),
-        Property::new("disagreement", PropertyKind::Sometimes, TypedMonitor::boxed((), disagreement)),
+        property::COMPLETENESS.always(dead, completeness),
+        property::ACCURACY.eventually(tracker, accuracy),
+        property::RESTART_NOTICED.always((), restart_noticed),
+        property::DETECTED.sometimes(DeadMembers::default(), detected),
+        property::MISTAKE.sometimes((), false_suspicion),
+        property::DISAGREEMENT.sometimes((), disagreement),
     ];
     if settings.read(setting::METHOD) == DetectionMethod::Ping {
-        let monitor = TypedMonitor::boxed(PingHistory::new(), flapping_seen);
         let pairs = u32::from(settings.read(setting::MEMBERS)).pow(2);
         let bytes = pairs * size_of::<((NodeId, NodeId), RecentPings)>() as u32;
-        properties
-            .push(Property::new("flapping-seen", PropertyKind::Always, monitor).with_snapshot_bytes(bytes));
+        properties.push(
+            property::FLAPPING_SEEN.always(PingHistory::new(), flapping_seen).with_snapshot_bytes(bytes),
+        );
     }
     properties
 }
@@ -71,10 +67,6 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     };
     (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us())
         .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
-}
-
-fn pair_evidence(observer: NodeId, peer: NodeId) -> Evidence {
-    vec![("observer", observer.to_string()), ("peer", peer.to_string())]
 }
 
 /// The time of the last fault action, in microseconds. Actions that only choose among normal behaviours do
@@ -164,9 +156,11 @@ fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Obs
             phi.map_or(0, |params| view.arrivals.tolerated_silence_us(params) + params.tick_us);
         if step.at_us > from_us + dead.deadline_us.max(tolerated_us) {
             let ms = (step.at_us - since_us) / 1_000;
-            return Observation::Violated(
-                [pair_evidence(node.id, peer), vec![("ms", ms.to_string())]].concat(),
-            );
+            return Observation::violated(evidence::Completeness {
+                observer: &node.id,
+                peer: &peer,
+                ms: &ms,
+            });
         }
     }
     Observation::Held
@@ -179,7 +173,7 @@ fn detected(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Observa
     let found = suspicions.filter_map(|(observer, peer)| Some((observer, peer, dead.since(peer)?))).next();
     found.map_or(Observation::NotApplicable, |(observer, peer, since_us)| {
         let ms = (step.at_us - since_us) / 1_000;
-        Observation::Witnessed([pair_evidence(observer, peer), vec![("ms", ms.to_string())]].concat())
+        Observation::witnessed(evidence::Detected { observer: &observer, peer: &peer, ms: &ms })
     })
 }
 
@@ -242,7 +236,9 @@ fn restart_noticed((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
         .filter(|member| !member.hangs && !member.is_unplugged)
         .and_then(|entry| entry.peers.get(&peer))
     {
-        Some(view) if view.generation < life => Observation::Violated(pair_evidence(observer, peer)),
+        Some(view) if view.generation < life => {
+            Observation::violated(evidence::RestartNoticed { observer: &observer, peer: &peer })
+        }
         Some(_) => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -290,8 +286,11 @@ fn flapping_seen(history: &mut PingHistory, world: World<'_>, step: Step<'_>) ->
         let missing = pings.missed.count_ones();
         let is_trusted = member.peers.get(&sent.to).is_some_and(|peer| peer.status == PeerStatus::Trusted);
         if is_trusted && missing >= MAX_MISSES {
-            let count = ("count", missing.to_string());
-            return Observation::Violated([pair_evidence(id, sent.to), vec![count]].concat());
+            return Observation::violated(evidence::FlappingSeen {
+                observer: &id,
+                peer: &sent.to,
+                count: &missing,
+            });
         }
         observation = Observation::Held;
         *pings = RecentPings { latest_number: number, missed: (pings.missed << 1 | 1) & 0x3ff };
@@ -307,7 +306,7 @@ fn false_suspicion((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     };
     let wrong = suspicions(step).into_iter().find(|(_, peer)| is_alive(*peer));
     wrong.map_or(Observation::NotApplicable, |(observer, peer)| {
-        Observation::Witnessed(pair_evidence(observer, peer))
+        Observation::witnessed(evidence::Mistake { observer: &observer, peer: &peer })
     })
 }
 
@@ -320,6 +319,6 @@ fn disagreement((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
         |member: &Member| member.peers.get(&peer).is_some_and(|peer| peer.status == PeerStatus::Trusted);
     let other = healthy_members(world).find(|(_, member)| trusts(member));
     other.map_or(Observation::NotApplicable, |(other, _)| {
-        Observation::Witnessed([pair_evidence(observer, peer), vec![("other", other.to_string())]].concat())
+        Observation::witnessed(evidence::Disagreement { observer: &observer, peer: &peer, other: &other })
     })
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
-use faultscope_protocol::detector::{Message, Note, Rule, monitor};
+use faultscope_protocol::detector::{Message, Note};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
 
 use super::LAB;
@@ -192,10 +192,4 @@ fn monitors_agree_with_oracle() {
         }
     }
     assert_eq!(seen, BTreeSet::from(["completeness", "restart-noticed", "flapping-seen"]));
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().chain(monitor::Rule::ALL).copied().collect::<BTreeSet<_>>());
 }

@@ -17,11 +17,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::election::{Election, Rule, Variant as Algorithm};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{BULLY_ASSUMPTIONS, RING_ASSUMPTIONS, SERVICE_ASSUMPTIONS, TUTORIAL_ASSUMPTIONS};
 use self::model::ElectionModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Election>;
 type Node<'a> = TypedNode<'a, Election>;
@@ -43,8 +43,9 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const GUARANTEES: &[&str] = &["one-leader-an-epoch", "same-leader", "leader-elected"];
-const SAFETY: &[&str] = &["one-leader-an-epoch", "same-leader"];
+const GUARANTEES: &[PropertyId] =
+    &[property::ONE_LEADER_AN_EPOCH, property::SAME_LEADER, property::LEADER_ELECTED];
+const SAFETY: &[PropertyId] = &[property::ONE_LEADER_AN_EPOCH, property::SAME_LEADER];
 
 /// A fault-free run in which two of five nodes tie for the highest number.
 const TIE_RUN: &str = "election:random-max;r1;s1";
@@ -70,7 +71,15 @@ static RING: VariantRow<ElectionModel> = variant::RING
     .preset(&[setting::DETECT_US.preset(1_000_000)]);
 
 static ZNODE: VariantRow<ElectionModel> = variant::ZNODE
-    .correct(SERVICE_ASSUMPTIONS, &["one-leader-an-epoch", "same-leader", "leader-elected", "wakes-one"])
+    .correct(
+        SERVICE_ASSUMPTIONS,
+        &[
+            property::ONE_LEADER_AN_EPOCH,
+            property::SAME_LEADER,
+            property::LEADER_ELECTED,
+            property::WAKES_ONE,
+        ],
+    )
     .row(ElectionModel { algorithm: Algorithm::Znode });
 
 static RANDOM_MAX: VariantRow<ElectionModel> = variant::RANDOM_MAX
@@ -95,7 +104,7 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(SINGLE_ZNODE_RUN, TUTORIAL_ASSUMPTIONS, SAFETY)
         .row(ElectionModel { algorithm: Algorithm::ZnodeSameWord }),
     &variant::ZNODE_HERD
-        .naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &["wakes-one"])
+        .naive(HERD_RUN, TUTORIAL_ASSUMPTIONS, &[property::WAKES_ONE])
         .row(ElectionModel { algorithm: Algorithm::Znode })
         .preset(&[without![Rule::ZnodeWatch]]),
 ];

@@ -4,37 +4,26 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
 use faultscope_protocol::coordination::{Note as ServiceNote, WatchedChange};
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Observation, Property, PropertyKind, Status, TypedMonitor};
+use faultscope_sim::{Observation, Property, Status};
 
 use super::query::{leader_view, leaders, participants};
+use super::strings::{evidence, property};
 use super::{Step, World};
 
 /// Returns the lab's properties, including the herd check if `uses_service` is set. If the nodes start idle,
 /// no leader is required until an election begins.
 pub(super) fn all(uses_service: bool, starts_idle: bool) -> Vec<Property> {
     let mut properties = vec![
-        Property::new(
-            "one-leader-an-epoch",
-            PropertyKind::Always,
-            TypedMonitor::boxed(LeadersByEpoch::default(), one_leader_per_epoch),
+        property::ONE_LEADER_AN_EPOCH.always(LeadersByEpoch::default(), one_leader_per_epoch),
+        property::SAME_LEADER.always(AdoptedLeaders::default(), same_leader),
+        property::LEADER_ELECTED.eventually_on_request(
+            LivenessState { is_announced: !uses_service, is_idle: starts_idle },
+            leader_elected,
         ),
-        Property::new(
-            "same-leader",
-            PropertyKind::Always,
-            TypedMonitor::boxed(AdoptedLeaders::default(), same_leader),
-        ),
-        Property::eventually_on_request(
-            "leader-elected",
-            TypedMonitor::boxed(
-                LivenessState { is_announced: !uses_service, is_idle: starts_idle },
-                leader_elected,
-            ),
-        ),
-        Property::new("two-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), concurrent_leaders)),
+        property::TWO_AT_ONCE.sometimes((), concurrent_leaders),
     ];
     if uses_service {
-        let herd_monitor = TypedMonitor::boxed(NotifiedWatchers::default(), no_herd_effect);
-        properties.push(Property::new("wakes-one", PropertyKind::Always, herd_monitor));
+        properties.push(property::WAKES_ONE.always(NotifiedWatchers::default(), no_herd_effect));
     }
     properties
 }
@@ -53,11 +42,11 @@ fn one_leader_per_epoch(state: &mut LeadersByEpoch, world: World<'_>, step: Step
     };
     match state.by_epoch.get(&view.epoch) {
         Some(&first) if first == id => Observation::NotApplicable,
-        Some(&first) => Observation::Violated(vec![
-            ("epoch", view.epoch.to_string()),
-            ("first", first.to_string()),
-            ("second", id.to_string()),
-        ]),
+        Some(&first) => Observation::violated(evidence::OneLeaderAnEpoch {
+            epoch: &view.epoch,
+            first: &first,
+            second: &id,
+        }),
         None => {
             state.by_epoch.insert(view.epoch, id);
             Observation::Held
@@ -85,13 +74,13 @@ fn same_leader(state: &mut AdoptedLeaders, world: World<'_>, step: Step<'_>) -> 
     state.last.insert(id, (epoch, leader));
     match state.by_epoch.get(&epoch) {
         Some(&(_, first)) if first == leader => Observation::Held,
-        Some(&(adopter, first)) => Observation::Violated(vec![
-            ("epoch", epoch.to_string()),
-            ("who", adopter.to_string()),
-            ("first", first.to_string()),
-            ("other", id.to_string()),
-            ("second", leader.to_string()),
-        ]),
+        Some(&(adopter, first)) => Observation::violated(evidence::SameLeader {
+            epoch: &epoch,
+            who: &adopter,
+            first: &first,
+            other: &id,
+            second: &leader,
+        }),
         None => {
             state.by_epoch.insert(epoch, (id, leader));
             Observation::NotApplicable
@@ -137,12 +126,12 @@ fn concurrent_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observati
     };
     let mut others = leaders(world).filter(|(other, _)| *other != id && is_up(*other));
     others.next().map_or(Observation::NotApplicable, |(other, other_epoch)| {
-        Observation::Witnessed(vec![
-            ("first", id.to_string()),
-            ("first_epoch", epoch.to_string()),
-            ("second", other.to_string()),
-            ("second_epoch", other_epoch.to_string()),
-        ])
+        Observation::witnessed(evidence::TwoAtOnce {
+            first: &id,
+            first_epoch: &epoch,
+            second: &other,
+            second_epoch: &other_epoch,
+        })
     })
 }
 
@@ -169,11 +158,11 @@ fn no_herd_effect(state: &mut NotifiedWatchers, _: World<'_>, step: Step<'_>) ->
         observation = match state.by_znode.get(path) {
             Some(first) if first == client => Observation::Held,
             Some(first) => {
-                return Observation::Violated(vec![
-                    ("znode", path.clone()),
-                    ("first", first.to_string()),
-                    ("second", client.to_string()),
-                ]);
+                return Observation::violated(evidence::WakesOne {
+                    znode: &path,
+                    first: &first,
+                    second: &client,
+                });
             }
             None => {
                 state.by_znode.insert(path.clone(), *client);

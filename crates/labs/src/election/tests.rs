@@ -1,9 +1,9 @@
 //! Tests that full runs reproduce the published message counts and that each property can be violated.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::{coordination, election};
+use faultscope_protocol::election;
 use faultscope_sim::{Payload, Property, World};
 
 use super::query::{self, leader_view, tie_ppm};
@@ -97,13 +97,6 @@ fn tie_probability_matches_formula() {
         assert!(actual.abs_diff(ppm) < 60, "n = {nodes}, M = {numbers}: {actual}");
     }
     assert_eq!(tie_ppm(1, 10), Some(0));
-}
-
-#[test]
-fn every_rule_is_explained() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    let named = election::Rule::ALL.iter().copied().chain(coordination::Rule::ALL.iter().copied());
-    assert_eq!(explained, named.collect::<BTreeSet<_>>());
 }
 
 /// Every message of the embedded service must be listed among the lab's message kinds.

@@ -17,11 +17,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::failover::{Failover, FailoverTrigger, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::FailoverModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Failover>;
 type Node<'a> = TypedNode<'a, Failover>;
@@ -51,7 +51,7 @@ static WITH_WITNESS: VariantRow<FailoverModel> =
 
 /// Asynchronous replication: the active site acknowledges before the standby has the write.
 static ASYNC: VariantRow<FailoverModel> = variant::ACTIVE_PASSIVE_ASYNC
-    .naive(LOST_WRITE_RUN, ASSUMPTIONS, &["acknowledged-survive"])
+    .naive(LOST_WRITE_RUN, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
     .row(FailoverModel)
     .preset(&[without![Rule::BothSites]]);
 
@@ -64,9 +64,9 @@ static VARIANTS: &[&dyn Variant] = &[
         .preset(&[setting::DECIDER.preset(FailoverTrigger::Person)]),
     &ASYNC,
     &variant::TWO_SITES
-        .naive(SPLIT_BRAIN_RUN, ASSUMPTIONS, &["one-active", "acknowledged-survive"])
+        .naive(SPLIT_BRAIN_RUN, ASSUMPTIONS, &[property::ONE_ACTIVE, property::ACKNOWLEDGED_SURVIVE])
         .row(FailoverModel)
         .preset(&[without![Rule::AskWitness]]),
 ];
 
-const CLAIMS: &[&str] = &["acknowledged-survive", "one-active", "in-sync"];
+const CLAIMS: &[PropertyId] = &[property::ACKNOWLEDGED_SURVIVE, property::ONE_ACTIVE, property::IN_SYNC];

@@ -13,7 +13,7 @@ use faultscope_framework::lab::schema::{
 use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, command, command_name, setting};
+use super::strings::{command, command_name, setting, stall};
 use super::{Step, World, properties, query};
 
 /// The model of the failover protocol.
@@ -80,10 +80,10 @@ impl LabModel for FailoverModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let Some((id, _)) = query::active_site(world) else {
-            return Some(StallReason::new(strings::NONE_ACTIVE, &[]));
+            return Some(stall::NoneActive.reason());
         };
         let awaited = query::blocking_peer(world, world.node(id)?)?;
-        Some(StallReason::new(strings::WAITS_IN_VAIN, &[("active", &id), ("other", &awaited)]))
+        Some(stall::WaitsInVain { active: &id, other: &awaited }.reason())
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {

@@ -5,27 +5,20 @@ use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::failover::{Note, Reply, Site, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{self, site_of};
+use super::strings::{evidence, property};
 use super::{Step, World};
 
 /// Returns all properties of the lab.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new(
-            "acknowledged-survive",
-            PropertyKind::Always,
-            TypedMonitor::boxed(DurabilityState::default(), acknowledged_survive),
-        ),
-        Property::new("one-active", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), one_active)),
-        Property::new("in-sync", PropertyKind::Eventually, TypedMonitor::boxed((), in_sync)),
-        Property::new(
-            "service-back",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(OutageTimes::default(), service_restored),
-        ),
-        Property::new("both-open", PropertyKind::Sometimes, TypedMonitor::boxed((), both_accept_writes)),
+        property::ACKNOWLEDGED_SURVIVE.always(DurabilityState::default(), acknowledged_survive),
+        property::ONE_ACTIVE.always(VecMap::new(), one_active),
+        property::IN_SYNC.eventually((), in_sync),
+        property::SERVICE_BACK.sometimes(OutageTimes::default(), service_restored),
+        property::BOTH_OPEN.sometimes((), both_accept_writes),
     ]
 }
 
@@ -65,7 +58,7 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: World<'_>, step: S
         return if is_logged {
             Observation::Held
         } else {
-            Observation::violated(&[("site", &node.id), ("count", &1), ("write", &write)])
+            Observation::violated(evidence::AcknowledgedSurvive { site: &node.id, count: &1, write: &write })
         };
     }
     let Some((id, site)) = active_site_in(world, step) else { return Observation::NotApplicable };
@@ -78,9 +71,11 @@ fn acknowledged_survive(tracker: &mut DurabilityState, world: World<'_>, step: S
     let logged: VecSet<Write> = site.log.iter().filter_map(|(_, record)| record.write).collect();
     let mut missing = tracker.acknowledged.iter().filter(|write| !logged.contains(write));
     match missing.next() {
-        Some(write) => {
-            Observation::violated(&[("site", &id), ("count", &(missing.count() + 1)), ("write", write)])
-        }
+        Some(write) => Observation::violated(evidence::AcknowledgedSurvive {
+            site: &id,
+            count: &(missing.count() + 1),
+            write,
+        }),
         None => Observation::NotApplicable,
     }
 }
@@ -90,7 +85,9 @@ fn one_active(active: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_>
     let Some((id, site)) = active_site_in(world, step) else { return Observation::NotApplicable };
     match *active.entry(site.view.epoch).or_insert(id) {
         first if first == id => Observation::Held,
-        first => Observation::violated(&[("epoch", &site.view.epoch), ("first", &first), ("second", &id)]),
+        first => {
+            Observation::violated(evidence::OneActive { epoch: &site.view.epoch, first: &first, second: &id })
+        }
     }
 }
 
@@ -146,13 +143,13 @@ fn service_restored(times: &mut OutageTimes, _: World<'_>, step: Step<'_>) -> Ob
     let answered_us =
         times.answered_us.values().copied().filter(|&at_us| at_us <= detected_us).max().unwrap_or(0);
     let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
-    Observation::witnessed(&[
-        ("total", &elapsed(answered_us, step.at_us)),
-        ("noticed", &elapsed(answered_us, detected_us)),
-        ("decided", &elapsed(detected_us, decided_us)),
-        ("started", &elapsed(decided_us, started_us)),
-        ("found", &elapsed(started_us, step.at_us)),
-    ])
+    Observation::witnessed(evidence::ServiceBack {
+        total: &elapsed(answered_us, step.at_us),
+        noticed: &elapsed(answered_us, detected_us),
+        decided: &elapsed(detected_us, decided_us),
+        started: &elapsed(decided_us, started_us),
+        found: &elapsed(started_us, step.at_us),
+    })
 }
 
 /// Detects when both sites accept writes.
@@ -162,7 +159,7 @@ fn both_accept_writes((): &mut (), world: World<'_>, step: Step<'_>) -> Observat
     }
     let accepts_writes = |site: &Site| site.leading.as_ref().is_some_and(|leading| leading.is_started);
     match query::sites(world).filter(|(_, site)| accepts_writes(site)).count() {
-        2 => Observation::witnessed(&[]),
+        2 => Observation::witnessed(evidence::BothOpen),
         _ => Observation::NotApplicable,
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::failover::{Message, Reply, Rule, Stable, View};
+use faultscope_protocol::failover::{Message, Reply, Stable, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 
@@ -140,12 +140,6 @@ fn monitors_agree_with_oracle() {
         seen.extend(oracle.violated);
     }
     assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-active"]));
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }
 
 /// The trials do not have access to the formulas, so agreement is meaningful.

@@ -18,11 +18,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::incident::{IncidentNode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IncidentModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, IncidentNode>;
 type Node<'a> = TypedNode<'a, IncidentNode>;
@@ -38,7 +38,8 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const CLAIMS: &[&str] = &["no-last-one", "masked", "right-one", "back-to-n"];
+const CLAIMS: &[PropertyId] =
+    &[property::NO_LAST_ONE, property::MASKED, property::RIGHT_ONE, property::BACK_TO_N];
 
 /// Counterexample: the only shop replica crashes.
 const NO_REDUNDANCY_RUN: &str = "incident:no-redundancy;r1;s1;@1000000crash.n3";
@@ -52,11 +53,11 @@ static COMPLETE: VariantRow<IncidentModel> = variant::WHOLE.correct(ASSUMPTIONS,
 static VARIANTS: &[&dyn Variant] = &[
     &COMPLETE,
     &variant::NO_REDUNDANCY
-        .naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &["no-last-one", "masked"])
+        .naive(NO_REDUNDANCY_RUN, ASSUMPTIONS, &[property::NO_LAST_ONE, property::MASKED])
         .row(IncidentModel)
         .preset(&[setting::REDUNDANCY.preset(1), setting::STOCKS.preset(1)]),
     &variant::BLAMES_THE_VICTIM
-        .naive(WRONG_BLAME_RUN, ASSUMPTIONS, &["right-one"])
+        .naive(WRONG_BLAME_RUN, ASSUMPTIONS, &[property::RIGHT_ONE])
         .row(IncidentModel)
         .preset(&[without![Rule::FollowTraces]]),
 ];

@@ -17,7 +17,7 @@ use faultscope_protocol::incident::{
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, command_name, setting};
+use super::strings::{argument, command, command_name, setting, stall};
 use super::{World, properties};
 
 /// The model of the incident response protocol.
@@ -132,7 +132,7 @@ impl LabModel for IncidentModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let is_down = world.node(BALANCER_ID).is_none_or(|node| node.machine().is_none());
-        is_down.then(|| StallReason::new(strings::NO_BALANCER, &[]))
+        is_down.then(|| stall::NoBalancer.reason())
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {

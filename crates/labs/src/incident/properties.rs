@@ -4,10 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
-use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{ActiveFault, Observation, Property, StepKind};
 
 use super::query::{host, responsive_replicas, running_hosts};
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
@@ -19,33 +19,13 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
         ..FaultModelTracker::default()
     };
     vec![
-        Property::new(
-            "no-last-one",
-            PropertyKind::Always,
-            TypedMonitor::boxed(RedundancyHistory::default(), no_single_point_of_failure),
-        ),
-        Property::new(
-            "masked",
-            PropertyKind::Always,
-            TypedMonitor::boxed(tracker.clone(), single_fault_masked),
-        ),
-        Property::new(
-            "right-one",
-            PropertyKind::Always,
-            TypedMonitor::boxed(tracker.clone(), blames_only_faulty),
-        ),
-        Property::new("back-to-n", PropertyKind::Eventually, TypedMonitor::boxed((), redundancy_restored)),
-        Property::new(
-            "repaired",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(IncidentTimes::default(), repaired),
-        ),
-        Property::new(
-            "wrongly-blamed",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(tracker, blamed_outside_model),
-        ),
-        Property::new("all-at-once", PropertyKind::Sometimes, TypedMonitor::boxed((), service_outage)),
+        property::NO_LAST_ONE.always(RedundancyHistory::default(), no_single_point_of_failure),
+        property::MASKED.always(tracker.clone(), single_fault_masked),
+        property::RIGHT_ONE.always(tracker.clone(), blames_only_faulty),
+        property::BACK_TO_N.eventually((), redundancy_restored),
+        property::REPAIRED.sometimes(IncidentTimes::default(), repaired),
+        property::WRONGLY_BLAMED.sometimes(tracker, blamed_outside_model),
+        property::ALL_AT_ONCE.sometimes((), service_outage),
     ]
 }
 
@@ -152,15 +132,14 @@ fn no_single_point_of_failure(
     let Some(params) = world.node(MONITOR_ID).and_then(Node::params) else {
         return Observation::NotApplicable;
     };
-    let services = [(Service::Shop, params.shops, "shop"), (Service::Stock, params.stocks, "stock")];
-    let counts = services
-        .map(|(service, desired, name)| (responsive_replicas(world, service), desired as usize, name));
-    history.is_full = counts.iter().all(|(count, desired, _)| count >= desired);
-    let unavailable = counts.iter().find(|(count, ..)| *count == 0);
-    match (unavailable, step.node) {
+    let services = [(Service::Shop, params.shops), (Service::Stock, params.stocks)];
+    let counts = services.map(|(service, desired)| (responsive_replicas(world, service), desired as usize));
+    history.is_full = counts.iter().all(|(count, desired)| count >= desired);
+    let is_unavailable = counts.iter().any(|(count, _)| *count == 0);
+    match step.node {
         // Simultaneous crashes are not a single fault.
-        (Some((.., service)), Some(host)) if is_crash && history.was_full && history.crashes == 1 => {
-            Observation::Violated(vec![("host", host.to_string()), ("service", (*service).to_owned())])
+        Some(host) if is_unavailable && is_crash && history.was_full && history.crashes == 1 => {
+            Observation::violated(evidence::NoLastOne { host: &host })
         }
         _ if history.is_full && step.node == Some(MONITOR_ID) && step.kind == StepKind::Timer => {
             Observation::Held
@@ -176,10 +155,10 @@ fn single_fault_masked(tracker: &mut FaultModelTracker, world: World<'_>, step: 
     for note in step.notes() {
         match note {
             Note::Failed { number } if tracker.is_within_model(world) => {
-                return Observation::Violated(vec![
-                    ("customer", customer.to_string()),
-                    ("number", (number % 1_000_000).to_string()),
-                ]);
+                return Observation::violated(evidence::Masked {
+                    customer: &customer,
+                    number: &(number % 1_000_000),
+                });
             }
             Note::Sold { .. } if tracker.is_within_model(world) => return Observation::Held,
             _ => {}
@@ -195,7 +174,7 @@ fn blames_only_faulty(tracker: &mut FaultModelTracker, world: World<'_>, step: S
         return Observation::NotApplicable;
     }
     match blamed_healthy_host(world, step) {
-        Some(host) => Observation::Violated(vec![("host", host.to_string())]),
+        Some(host) => Observation::violated(evidence::RightOne { host: &host }),
         None => Observation::Held,
     }
 }
@@ -206,7 +185,7 @@ fn blamed_outside_model(tracker: &mut FaultModelTracker, world: World<'_>, step:
     match blamed_healthy_host(world, step).filter(|_| !tracker.is_within_model(world)) {
         Some(host) => {
             let fault = format_seconds(tracker.last_fault_us.unwrap_or(0));
-            Observation::witnessed(&[("host", &host), ("fault", &fault)])
+            Observation::witnessed(evidence::WronglyBlamed { host: &host, fault: &fault })
         }
         None => Observation::NotApplicable,
     }
@@ -259,13 +238,13 @@ fn repaired(times: &mut IncidentTimes, _: World<'_>, step: Step<'_>) -> Observat
             Note::Whole => {
                 let [alerted_us, located_us, recovered_us] = times.milestones_us;
                 let elapsed = |from_us: u64, until_us: u64| format_seconds(until_us.saturating_sub(from_us));
-                return Observation::Witnessed(vec![
-                    ("total", elapsed(times.began_us, step.at_us)),
-                    ("detected", elapsed(times.began_us, alerted_us)),
-                    ("located", elapsed(alerted_us, located_us)),
-                    ("recovered", elapsed(located_us, recovered_us)),
-                    ("whole", elapsed(recovered_us, step.at_us)),
-                ]);
+                return Observation::witnessed(evidence::Repaired {
+                    total: &elapsed(times.began_us, step.at_us),
+                    detected: &elapsed(times.began_us, alerted_us),
+                    located: &elapsed(alerted_us, located_us),
+                    recovered: &elapsed(located_us, recovered_us),
+                    whole: &elapsed(recovered_us, step.at_us),
+                });
             }
             _ => {}
         }
@@ -279,9 +258,9 @@ fn service_outage((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
     if step.kind != StepKind::Crash && !step.notes().any(is_crash) {
         return Observation::NotApplicable;
     }
-    let services = [(Service::Shop, "shop"), (Service::Stock, "stock")];
-    match services.into_iter().find(|(service, _)| responsive_replicas(world, *service) == 0) {
-        Some((_, service)) => Observation::Witnessed(vec![("service", service.to_owned())]),
-        None => Observation::NotApplicable,
+    match [Service::Shop, Service::Stock].into_iter().any(|service| responsive_replicas(world, service) == 0)
+    {
+        true => Observation::witnessed(evidence::AllAtOnce),
+        false => Observation::NotApplicable,
     }
 }

@@ -9,7 +9,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::incident::{
-    Console, ConsoleEvent, Customer, IncidentNode, OperatorAction, Reply, Rule, Service, hosts,
+    Console, ConsoleEvent, Customer, IncidentNode, OperatorAction, Reply, Service, hosts,
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
@@ -28,12 +28,6 @@ fn counterexamples_violate_only_naive_variants() {
             (WRONG_BLAME_RUN, "blames-the-victim", "right-one"),
         ],
     );
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }
 
 /// An oracle that classifies failed requests from a run's actions and replies. It shares no code with the

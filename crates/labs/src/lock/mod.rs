@@ -20,7 +20,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, FENCED_ASSUMPTIONS, REDLOCK_ASSUMPTIONS, SERVICE_ASSUMPTIONS};
 use self::model::LockModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Lock>;
 type Node<'a> = TypedNode<'a, Lock>;
@@ -55,54 +55,96 @@ const TTL_PAUSE_RUN: &str = "lock:ttl;r1;s1;increments=0;clients=2;latency_us=20
 /// All responses are lost, so clients release expired locks and thereby delete those of others.
 const UNSAFE_DELETE_RUN: &str = "lock:ttl-plain-del;r1;s41;@400000oneway.n1_n2.c1_c2_c3";
 
-const EXCLUSIVE: &str = "service-exclusive";
-const COUNTER: &str = "no-lost-increment";
-const STALE: &str = "no-stale-write";
-const TOKENS: &str = "tokens-rise";
-const GRANTED: &str = "lock-granted";
-
 static ZNODE: VariantRow<LockModel> = variant::ZNODE
-    .correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, "fifo", GRANTED])
+    .correct(
+        SERVICE_ASSUMPTIONS,
+        &[
+            property::SERVICE_EXCLUSIVE,
+            property::NO_LOST_INCREMENT,
+            property::NO_STALE_WRITE,
+            property::TOKENS_RISE,
+            property::FIFO,
+            property::LOCK_GRANTED,
+        ],
+    )
     .row(LockModel { protocol: LockKind::Znode });
 
 static TTL: VariantRow<LockModel> = variant::TTL
-    .naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[COUNTER, STALE])
+    .naive(TTL_PAUSE_RUN, ASSUMPTIONS, &[property::NO_LOST_INCREMENT, property::NO_STALE_WRITE])
     .row(LockModel { protocol: LockKind::Store })
     .preset(&[without![Rule::Fence]]);
 
 /// All variants, the default first.
 static VARIANTS: &[&dyn Variant] = &[
     &variant::TTL_FENCED
-        .correct(FENCED_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED])
+        .correct(
+            FENCED_ASSUMPTIONS,
+            &[
+                property::SERVICE_EXCLUSIVE,
+                property::NO_LOST_INCREMENT,
+                property::NO_STALE_WRITE,
+                property::TOKENS_RISE,
+                property::LOCK_GRANTED,
+            ],
+        )
         .row(LockModel { protocol: LockKind::Store }),
     &ZNODE,
     &variant::CHUBBY
-        .correct(SERVICE_ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE, TOKENS, GRANTED])
+        .correct(
+            SERVICE_ASSUMPTIONS,
+            &[
+                property::SERVICE_EXCLUSIVE,
+                property::NO_LOST_INCREMENT,
+                property::NO_STALE_WRITE,
+                property::TOKENS_RISE,
+                property::LOCK_GRANTED,
+            ],
+        )
         .row(LockModel { protocol: LockKind::Chubby })
         .preset(&[setting::SERVERS.preset(5)]),
     &TTL,
     &variant::TTL_PLAIN_DEL
-        .naive(UNSAFE_DELETE_RUN, ASSUMPTIONS, &[EXCLUSIVE, COUNTER, STALE])
+        .naive(
+            UNSAFE_DELETE_RUN,
+            ASSUMPTIONS,
+            &[property::SERVICE_EXCLUSIVE, property::NO_LOST_INCREMENT, property::NO_STALE_WRITE],
+        )
         .row(LockModel { protocol: LockKind::Store })
         .preset(&[without![Rule::Release, Rule::Fence]]),
     &variant::REDLOCK
-        .naive(REDLOCK_PAUSE_RUN, REDLOCK_ASSUMPTIONS, &[COUNTER, STALE])
+        .naive(
+            REDLOCK_PAUSE_RUN,
+            REDLOCK_ASSUMPTIONS,
+            &[property::NO_LOST_INCREMENT, property::NO_STALE_WRITE],
+        )
         .row(LockModel { protocol: LockKind::Redlock })
         .preset(&[setting::FSYNC.preset(Fsync::EverySecond)]),
     &variant::ZNODE_PERSISTENT
-        .naive(ORPHANED_ZNODE_RUN, SERVICE_ASSUMPTIONS, &[GRANTED, EXCLUSIVE])
+        .naive(
+            ORPHANED_ZNODE_RUN,
+            SERVICE_ASSUMPTIONS,
+            &[property::LOCK_GRANTED, property::SERVICE_EXCLUSIVE],
+        )
         .row(LockModel { protocol: LockKind::ZnodePersistent }),
     &variant::SETNX
-        .naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[GRANTED])
+        .naive(ORPHANED_KEY_RUN, ASSUMPTIONS, &[property::LOCK_GRANTED])
         .row(LockModel { protocol: LockKind::Store })
         .preset(&[without![Rule::Release, Rule::Expiry, Rule::Fence]]),
     &variant::SETEX_FIRST
-        .naive("lock:setex-first;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER])
+        .naive(
+            "lock:setex-first;r1;s0",
+            ASSUMPTIONS,
+            &[property::SERVICE_EXCLUSIVE, property::NO_LOST_INCREMENT],
+        )
         .row(LockModel { protocol: LockKind::SetExFirst }),
     &variant::LOCAL_MUTEX
-        .naive("lock:local-mutex;r1;s0", ASSUMPTIONS, &[EXCLUSIVE, COUNTER])
+        .naive(
+            "lock:local-mutex;r1;s0",
+            ASSUMPTIONS,
+            &[property::SERVICE_EXCLUSIVE, property::NO_LOST_INCREMENT],
+        )
         .row(LockModel { protocol: LockKind::LocalMutex }),
     &variant::NONE
-        .naive("lock:none;r1;s0", ASSUMPTIONS, &[COUNTER])
+        .naive("lock:none;r1;s0", ASSUMPTIONS, &[property::NO_LOST_INCREMENT])
         .row(LockModel { protocol: LockKind::None }),
 ];

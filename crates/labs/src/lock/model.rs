@@ -17,7 +17,7 @@ use faultscope_protocol::lock::{
 use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
 use super::query::{has_forgotten_lock, holders};
-use super::strings::{self, command, command_name, setting};
+use super::strings::{command, command_name, setting, stall};
 use super::{World, properties};
 
 pub(super) struct LockModel {
@@ -87,13 +87,12 @@ impl LabModel for LockModel {
     /// Explains a stall caused by a holder that is down, is paused, or forgot the lock in a crash.
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         holders(world).into_iter().find_map(|id| {
-            let text = match world.node(id)?.status {
-                Status::Down => strings::CRASHED_WITH_THE_LOCK,
-                Status::Paused => strings::FROZEN_WITH_THE_LOCK,
-                _ if has_forgotten_lock(world.node(id)?) => strings::HOLDER_FORGOT,
+            Some(match world.node(id)?.status {
+                Status::Down => stall::CrashedWithTheLock { node: &id }.reason(),
+                Status::Paused => stall::FrozenWithTheLock { node: &id }.reason(),
+                _ if has_forgotten_lock(world.node(id)?) => stall::HolderForgot { node: &id }.reason(),
                 _ => return None,
-            };
-            Some(StallReason::new(text, &[("node", &id)]))
+            })
         })
     }
 

@@ -1,12 +1,10 @@
 //! Tests that each monitor can fail, and that correct variants survive the runs that break naive ones.
 
-use std::collections::BTreeSet;
-
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::coordination::{self, State, Zxid};
+use faultscope_protocol::coordination::{State, Zxid};
 use faultscope_protocol::lock;
 use faultscope_sim::{MonitorStatus, PropertyKind, World};
 use serde_json::Value;
@@ -126,13 +124,6 @@ fn locks_prevent_lost_increments_without_faults() {
         assert_eq!(field(&session, "n1", "counter") == 50, is_exact, "{variant}");
         assert!(!observed(&session).contains(&"two-believe"), "{variant}");
     }
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    let known: BTreeSet<&str> = lock::Rule::ALL.iter().chain(coordination::Rule::ALL).copied().collect();
-    assert_eq!(explained, known);
 }
 
 /// Returns the clients in the order they acquired the lock.

@@ -17,12 +17,12 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::mapreduce::{MapReduce, OutputDestination, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::experiments::cli_tool;
 use self::model::MapReduceModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, MapReduce>;
 type Node<'a> = TypedNode<'a, MapReduce>;
@@ -55,7 +55,14 @@ const ONE_RACK: &str = "mapreduce:one-rack;r1;s1";
 /// Counterexample: the counts are wrong without any fault.
 const LINES_NOT_WORDS: &str = "mapreduce:lines-not-words;r1;s1";
 
-const CLAIMS: &[&str] = &["sequential", "counted-once", "text-kept", "racks", "copies", "finishes"];
+const CLAIMS: &[PropertyId] = &[
+    property::SEQUENTIAL,
+    property::COUNTED_ONCE,
+    property::TEXT_KEPT,
+    property::RACKS,
+    property::COPIES,
+    property::FINISHES,
+];
 
 static MAPREDUCE: VariantRow<MapReduceModel> =
     variant::MAPREDUCE.correct(ASSUMPTIONS, CLAIMS).row(MapReduceModel);
@@ -70,19 +77,19 @@ static VARIANTS: &[&dyn Variant] = &[
     &MAPREDUCE,
     &LINEAGE,
     &variant::KEEP_DEAD_MAPS
-        .naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &["finishes"])
+        .naive(LOST_MAP_OUTPUT, ASSUMPTIONS, &[property::FINISHES])
         .row(MapReduceModel)
         .preset(&[without![Rule::MapAgain]]),
     &variant::NO_ATOMIC_RENAME
-        .naive(TWO_WRITERS, ASSUMPTIONS, &["sequential", "counted-once"])
+        .naive(TWO_WRITERS, ASSUMPTIONS, &[property::SEQUENTIAL, property::COUNTED_ONCE])
         .row(MapReduceModel)
         .preset(&[without![Rule::AtomicRename]]),
     &variant::ONE_RACK
-        .naive(ONE_RACK, ASSUMPTIONS, &["racks"])
+        .naive(ONE_RACK, ASSUMPTIONS, &[property::RACKS])
         .row(MapReduceModel)
         .preset(&[without![Rule::TwoRacks]]),
     &variant::LINES_NOT_WORDS
-        .naive(LINES_NOT_WORDS, ASSUMPTIONS, &["sequential", "counted-once"])
+        .naive(LINES_NOT_WORDS, ASSUMPTIONS, &[property::SEQUENTIAL, property::COUNTED_ONCE])
         .row(MapReduceModel)
         .preset(&[without![Rule::FlatMap]]),
 ];

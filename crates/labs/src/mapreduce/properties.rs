@@ -4,24 +4,25 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::mapreduce::{BlockId, Note, Params, Stable, Task};
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{self, master, parse_counts};
+use super::strings::{evidence, property};
 use super::{Step, World};
 
 /// Returns the lab's properties. `timeout_us` bounds how long a job or re-replication may take.
 pub(super) fn all(timeout_us: u64) -> Vec<Property> {
     let [running, copying] = [LivenessDeadline { timeout_us, deadline_us: u64::MAX }; 2];
     vec![
-        Property::new("sequential", PropertyKind::Always, TypedMonitor::boxed((), matches_sequential)),
-        Property::new("counted-once", PropertyKind::Always, TypedMonitor::boxed((), counted_once)),
-        Property::new("text-kept", PropertyKind::Always, TypedMonitor::boxed(false, input_is_durable)),
-        Property::new("racks", PropertyKind::Always, TypedMonitor::boxed((), spans_two_racks)),
-        Property::new("copies", PropertyKind::Eventually, TypedMonitor::boxed(copying, fully_replicated)),
-        Property::eventually_on_request("finishes", TypedMonitor::boxed(running, job_finishes)),
-        Property::new("backup-won", PropertyKind::Sometimes, TypedMonitor::boxed((), backup_won)),
-        Property::new("map-again", PropertyKind::Sometimes, TypedMonitor::boxed((), map_reexecuted)),
-        Property::new("block-missing", PropertyKind::Sometimes, TypedMonitor::boxed((), block_missing)),
+        property::SEQUENTIAL.always((), matches_sequential),
+        property::COUNTED_ONCE.always((), counted_once),
+        property::TEXT_KEPT.always(false, input_is_durable),
+        property::RACKS.always((), spans_two_racks),
+        property::COPIES.eventually(copying, fully_replicated),
+        property::FINISHES.eventually_on_request(running, job_finishes),
+        property::BACKUP_WON.sometimes((), backup_won),
+        property::MAP_AGAIN.sometimes((), map_reexecuted),
+        property::BLOCK_MISSING.sometimes((), block_missing),
     ]
 }
 
@@ -49,11 +50,11 @@ fn matches_sequential((): &mut (), world: World<'_>, step: Step<'_>) -> Observat
     let words = expected.keys().chain(actual.keys());
     let count = |counts: &VecMap<&str, u64>, word: &str| counts.get(word).copied().unwrap_or(0);
     match words.copied().find(|word| count(&expected, word) != count(&actual, word)) {
-        Some(word) => Observation::violated(&[
-            ("word", &word),
-            ("found", &count(&actual, word)),
-            ("right", &count(&expected, word)),
-        ]),
+        Some(word) => Observation::violated(evidence::Sequential {
+            word: &word,
+            found: &count(&actual, word),
+            right: &count(&expected, word),
+        }),
         None => Observation::Held,
     }
 }
@@ -69,7 +70,7 @@ fn counted_once((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if counted == words as u64 {
         Observation::Held
     } else {
-        Observation::violated(&[("counted", &counted), ("words", &words)])
+        Observation::violated(evidence::CountedOnce { counted: &counted, words: &words })
     }
 }
 
@@ -93,7 +94,7 @@ fn input_is_durable(is_placed: &mut bool, world: World<'_>, step: Step<'_>) -> O
     let Some(params) = world.params().filter(|_| *is_placed) else { return Observation::NotApplicable };
     let mut blocks = (0..params.text.len() as u16).map(BlockId::Text);
     match blocks.find(|block| replica_racks(world, *block).is_empty()) {
-        Some(block) => Observation::violated(&[("block", &block)]),
+        Some(block) => Observation::violated(evidence::TextKept { block: &block }),
         None => Observation::Held,
     }
 }
@@ -118,7 +119,10 @@ fn spans_two_racks((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
         }
         any_replicated = true;
         if racks.iter().all(|rack| *rack == racks[0]) {
-            return Observation::violated(&[("block", &block), ("rack", &format!("z{}", racks[0] + 1))]);
+            return Observation::violated(evidence::Racks {
+                block: &block,
+                rack: &format!("z{}", racks[0] + 1),
+            });
         }
     }
     if any_replicated { Observation::Held } else { Observation::NotApplicable }
@@ -169,7 +173,7 @@ fn backup_won((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
         _ => None,
     });
     won.map_or(Observation::NotApplicable, |(task, worker)| {
-        Observation::witnessed(&[("task", task), ("worker", worker)])
+        Observation::witnessed(evidence::BackupWon { task, worker })
     })
 }
 
@@ -180,7 +184,7 @@ fn map_reexecuted((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
         _ => None,
     });
     lost.map_or(Observation::NotApplicable, |(task, worker)| {
-        Observation::witnessed(&[("task", &task), ("worker", worker)])
+        Observation::witnessed(evidence::MapAgain { task: &task, worker })
     })
 }
 
@@ -189,5 +193,7 @@ fn block_missing((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
         Note::Missing { split } => Some(BlockId::Text(*split)),
         _ => None,
     });
-    missing.map_or(Observation::NotApplicable, |block| Observation::witnessed(&[("block", &block)]))
+    missing.map_or(Observation::NotApplicable, |block| {
+        Observation::witnessed(evidence::BlockMissing { block: &block })
+    })
 }

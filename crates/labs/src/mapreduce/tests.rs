@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_framework::lab::cli_tool::ToolError;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::mapreduce::{BlockId, Message, Params, Rule, Stable};
+use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
 use faultscope_sim::{Step, World};
 
 use super::experiments::cli_tool;
@@ -186,12 +186,6 @@ fn verdicts_match_disk_oracle() {
         }
         assert!(jobs > 20, "{id}: {jobs} jobs");
     }
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }
 
 /// The block loss rate matches the formula, and a straggler slows the job.

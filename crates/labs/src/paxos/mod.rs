@@ -22,7 +22,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 use self::assumptions::ASSUMPTIONS;
 use self::model::PaxosModel;
 use self::multi::MULTI_PAXOS;
-use self::strings::variant;
+use self::strings::{property, variant};
 
 type World<'a> = TypedWorld<'a, Paxos>;
 type Node<'a> = TypedNode<'a, Paxos>;
@@ -54,20 +54,26 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::SINGLE
         .correct(
             ASSUMPTIONS,
-            &["agreement", "validity", "learned-is-chosen", "promise-kept", "value-learned"],
+            &[
+                property::AGREEMENT,
+                property::VALIDITY,
+                property::LEARNED_IS_CHOSEN,
+                property::PROMISE_KEPT,
+                property::VALUE_LEARNED,
+            ],
         )
         .row(PaxosModel),
     &MULTI_PAXOS,
     &variant::FORGETFUL_ACCEPTOR
-        .naive(FORGETFUL_ACCEPTOR_RUN, ASSUMPTIONS, &["agreement", "promise-kept"])
+        .naive(FORGETFUL_ACCEPTOR_RUN, ASSUMPTIONS, &[property::AGREEMENT, property::PROMISE_KEPT])
         .row(PaxosModel)
         .preset(&[without![Rule::StableStorage]]),
     &variant::IGNORES_ACCEPTED
-        .naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &["agreement"])
+        .naive("paxos:ignores-accepted;r1;s0", ASSUMPTIONS, &[property::AGREEMENT])
         .row(PaxosModel)
         .preset(&[without![Rule::Phase2aBound]]),
     &variant::COUNTS_ACROSS_BALLOTS
-        .naive(CROSS_BALLOT_COUNT_RUN, ASSUMPTIONS, &["learned-is-chosen"])
+        .naive(CROSS_BALLOT_COUNT_RUN, ASSUMPTIONS, &[property::LEARNED_IS_CHOSEN])
         .row(PaxosModel)
         .preset(&[without![Rule::Chosen]]),
 ];

@@ -13,7 +13,7 @@ use faultscope_framework::lab::schema::{
 use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
 use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
-use super::strings::{self, argument, command, setting};
+use super::strings::{self, argument, command, setting, stall};
 use super::{World, properties};
 
 /// The maximum number of proposers, and so the number of epochs per round.
@@ -27,7 +27,7 @@ pub(super) fn stall_reason(world: &faultscope_sim::World) -> Option<StallReason>
     let acceptors = || world.servers().filter(|node| node.role() == ACCEPTOR);
     let up = acceptors().filter(|node| node.status == Status::Up).count();
     let total = acceptors().count();
-    (up * 2 <= total).then(|| StallReason::new(strings::TOO_FEW, &[("up", &up), ("all", &total)]))
+    (up * 2 <= total).then(|| stall::TooFew { up: &up, all: &total }.reason())
 }
 
 /// The highest instance that a command accepts.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::paxos::{self, Ballot, Message, Reply, Stable, Vote, multi};
+use faultscope_protocol::paxos::{Ballot, Message, Reply, Stable, Vote, multi};
 use faultscope_sim::{MonitorStatus, Node, Observation, Run, Step, StepKind};
 
 use super::properties::{ValidityState, validity};
@@ -263,13 +263,6 @@ fn commands_wait_for_a_majority() {
     assert!(met("paxos:multi;r1;s1"));
     assert!(!met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4"));
     assert!(met("paxos:multi;r1;s1;@500000crash.n3;@500000crash.n4;@2000000restart.n4"));
-}
-
-#[test]
-fn every_rule_is_explained() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    let all = paxos::Rule::ALL.iter().chain(multi::Rule::ALL).copied();
-    assert_eq!(explained, all.collect::<BTreeSet<_>>());
 }
 
 #[test]

@@ -24,7 +24,7 @@ use self::model::{ChallengeModel, handler_call, parse};
 use self::protocol::Challenge;
 use self::protocol::client::{MAX_DELTA, MAX_VALUE};
 use self::protocol::state_machine::PlaygroundNode;
-use self::strings::{argument, command, setting, variant};
+use self::strings::{argument, command, property, setting, variant};
 
 type World<'a> = TypedWorld<'a, PlaygroundNode>;
 type Node<'a> = TypedNode<'a, PlaygroundNode>;
@@ -58,7 +58,7 @@ const fn task(
 macro_rules! challenge {
     (
         $challenge:ident, $strings:ident, $id:literal, $statement:ident, $messages:literal,
-        claims: [$($claim:literal),*],
+        claims: [$($claim:ident),*],
         commands: [$($command:ident($($argument:ident),*)),*],
         preset: $preset:expr $(,)?
     ) => {{
@@ -68,7 +68,7 @@ macro_rules! challenge {
             include_str!(concat!("programs/", $id, ".starter.js")),
             include_str!(concat!("programs/", $id, ".solution.js")),
         ]);
-        &variant::$strings.correct(ASSUMPTIONS, &["no-errors", "valid-replies", $($claim),*]).row(ChallengeModel {
+        &variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*]).row(ChallengeModel {
                 challenge: Challenge::$challenge,
                 task: &TASK,
                 commands: COMMANDS,
@@ -81,13 +81,13 @@ macro_rules! challenge {
 static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Echo, ECHO, "echo", TASK_ECHO, "echo {echo} → echo_ok {echo}",
-        claims: ["available", "responsive"],
+        claims: [AVAILABLE, RESPONSIVE],
         commands: [ECHO()],
         preset: &[],
     ),
     challenge!(
         UniqueIds, UNIQUE_IDS, "unique-ids", TASK_UNIQUE_IDS, "generate → generate_ok {id}",
-        claims: ["available", "unique", "responsive"],
+        claims: [AVAILABLE, UNIQUE, RESPONSIVE],
         commands: [GENERATE()],
         // Requests must sometimes arrive in the same millisecond, or timestamps would pass as ids.
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((10_000, 60_000))],
@@ -95,26 +95,26 @@ static VARIANTS: &[&dyn Variant] = &[
     challenge!(
         Broadcast, BROADCAST, "broadcast", TASK_BROADCAST,
         "broadcast {message} → broadcast_ok\nread → read_ok {messages}\ntopology {topology: {n1: [\"n2\", …], …}}",
-        claims: ["available", "integrity", "delivered"],
+        claims: [AVAILABLE, INTEGRITY, DELIVERED],
         commands: [BROADCAST(), READ()],
         preset: &[setting::SERVERS.preset(5)],
     ),
     challenge!(
         Counter, G_COUNTER, "g-counter", TASK_G_COUNTER, "add {delta} → add_ok\nread → read_ok {value}",
-        claims: ["available", "no-overcount", "converges"],
+        claims: [AVAILABLE, NO_OVERCOUNT, CONVERGES],
         commands: [ADD(DELTA), READ()],
         preset: &[],
     ),
     challenge!(
         LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",
-        claims: ["available", "one-leader", "failover", "agreement"],
+        claims: [AVAILABLE, ONE_LEADER, FAILOVER, AGREEMENT],
         commands: [LEADER()],
         preset: &[setting::THINK_US.preset((20_000, 80_000))],
     ),
     challenge!(
         KeyValue, LIN_KV, "lin-kv", TASK_LIN_KV,
         "read {key} → read_ok {value}\nwrite {key, value} → write_ok\ncas {key, from, to} → cas_ok\n… → error {code}",
-        claims: ["linearizable", "progress"],
+        claims: [LINEARIZABLE, PROGRESS],
         commands: [WRITE(KEY, VALUE), READ(KEY), CAS(KEY, EXPECTED, VALUE)],
         preset: &[setting::CLIENTS.preset(3), setting::THINK_US.preset((40_000, 160_000))],
     ),

@@ -7,13 +7,14 @@ use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_sim::{
-    Action, ActiveFault, Evidence, Monitor, Observation, Property, PropertyKind, StableHasher, Status,
-    TypedMonitor,
+    Action, ActiveFault, Evidence, IntoEvidence, Monitor, Observation, Property, PropertyId, PropertyKind,
+    StableHasher, Status,
 };
 
 use super::protocol::client::{expected_reply, request_body};
 use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{Answer, Challenge, Operation, Reply, Request, abbreviate, message_id};
+use super::strings::{evidence, property};
 use super::{Step, World};
 
 /// The time in which a connected majority must elect one of its members, in microseconds.
@@ -23,49 +24,43 @@ const STALL_US: u64 = 3_000_000;
 
 /// Returns the properties of a challenge.
 pub(super) fn all(challenge: Challenge) -> Vec<Property> {
-    fn always<S: Clone + Hash + Send + Sync + 'static>(
-        id: &'static str,
-        state: S,
-        observe: fn(&mut S, World<'_>, Step<'_>) -> Observation,
-    ) -> Property {
-        Property::new(id, PropertyKind::Always, TypedMonitor::boxed(state, observe))
-    }
-    let mut properties = vec![always("no-errors", (), no_errors), always("valid-replies", (), valid_replies)];
+    let mut properties =
+        vec![property::NO_ERRORS.always((), no_errors), property::VALID_REPLIES.always((), valid_replies)];
     // A store may refuse requests while it has no leader.
     if challenge != Challenge::KeyValue {
-        properties.push(always("available", false, available));
+        properties.push(property::AVAILABLE.always(false, available));
     }
     properties.extend(match challenge {
-        Challenge::Echo => vec![eventually("responsive", AvailabilityGoal::of_each_server())],
+        Challenge::Echo => vec![eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server())],
         Challenge::UniqueIds => {
             vec![
-                always("unique", PersistentMap::default(), unique),
-                eventually("responsive", AvailabilityGoal::of_each_server()),
+                property::UNIQUE.always(PersistentMap::default(), unique),
+                eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
             ]
         }
         Challenge::Broadcast => {
             vec![
-                always("integrity", VecSet::new(), integrity),
-                eventually("delivered", BroadcastDeliveryGoal::default()),
+                property::INTEGRITY.always(VecSet::new(), integrity),
+                eventually(property::DELIVERED, BroadcastDeliveryGoal::default()),
             ]
         }
         Challenge::Counter => {
             vec![
-                always("no-overcount", 0, no_overcount),
-                eventually("converges", CounterConvergenceGoal::default()),
+                property::NO_OVERCOUNT.always(0, no_overcount),
+                eventually(property::CONVERGES, CounterConvergenceGoal::default()),
             ]
         }
         Challenge::LeaderElection => vec![
-            always("one-leader", PersistentMap::default(), one_leader),
-            always("failover", (), failover),
-            eventually("agreement", LeaderAgreementGoal::default()),
+            property::ONE_LEADER.always(PersistentMap::default(), one_leader),
+            property::FAILOVER.always((), failover),
+            eventually(property::AGREEMENT, LeaderAgreementGoal::default()),
         ],
         Challenge::KeyValue => vec![
             linearizability::property(HistoryAdapter::<PlaygroundNode> {
                 operation: key_operation,
                 result: key_result,
             }),
-            eventually("progress", AvailabilityGoal::of_each_operation()),
+            eventually(property::PROGRESS, AvailabilityGoal::of_each_operation()),
         ],
     });
     properties
@@ -103,21 +98,23 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let Some(failure) = server.failure() else { return Observation::Held };
     let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
     let location = format!("{}{line}", server.call.handler());
-    Observation::violated(&[
-        ("node", &id),
-        ("location", &location),
-        ("step", &step.number),
-        ("error", &failure.kind),
-    ])
+    Observation::violated(evidence::NoErrors {
+        node: &id,
+        location: &location,
+        step: &step.number,
+        error: &failure.kind,
+    })
 }
 
 fn valid_replies((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     match step.reply() {
-        Some(Reply { request, msg_id, answer: Answer::Malformed, excerpt }) => Observation::violated(&[
-            ("node", &request.server),
-            ("reply", excerpt),
-            ("expected", &expected_reply(request.operation, *msg_id)),
-        ]),
+        Some(Reply { request, msg_id, answer: Answer::Malformed, excerpt }) => {
+            Observation::violated(evidence::ValidReplies {
+                node: &request.server,
+                reply: excerpt,
+                expected: &expected_reply(request.operation, *msg_id),
+            })
+        }
         Some(reply) if reply.answer != Answer::Timeout => Observation::Held,
         _ => Observation::NotApplicable,
     }
@@ -131,10 +128,12 @@ fn available(had_fault: &mut bool, world: World<'_>, step: Step<'_>) -> Observat
     };
     match reply.answer {
         // The settings may lose messages too.
-        Answer::Timeout | Answer::Error(_) if world.active_faults().is_empty() => Observation::violated(&[
-            ("node", &reply.request.server),
-            ("request", &request_body(reply.request.operation, reply.msg_id)),
-        ]),
+        Answer::Timeout | Answer::Error(_) if world.active_faults().is_empty() => {
+            Observation::violated(evidence::Available {
+                node: &reply.request.server,
+                request: &request_body(reply.request.operation, reply.msg_id),
+            })
+        }
         _ if reply.is_ok() => Observation::Held,
         _ => Observation::NotApplicable,
     }
@@ -145,11 +144,11 @@ fn unique(issuers: &mut PersistentMap<String, NodeId>, _: World<'_>, step: Step<
         return Observation::NotApplicable;
     };
     if let Some(first) = issuers.get(id) {
-        return Observation::violated(&[
-            ("node", &request.server),
-            ("first", first),
-            ("id", &abbreviate(id, 60)),
-        ]);
+        return Observation::violated(evidence::Unique {
+            node: &request.server,
+            first,
+            id: &abbreviate(id, 60),
+        });
     }
     issuers.insert(id.clone(), request.server);
     Observation::Held
@@ -165,7 +164,7 @@ fn integrity(broadcast: &mut VecSet<u64>, _: World<'_>, step: Step<'_>) -> Obser
     };
     let mut seen = VecSet::new();
     match messages.iter().find(|message| !broadcast.contains(*message) || !seen.insert(**message)) {
-        Some(message) => Observation::violated(&[("node", &request.server), ("message", message)]),
+        Some(message) => Observation::violated(evidence::Integrity { node: &request.server, message }),
         None => Observation::Held,
     }
 }
@@ -179,7 +178,7 @@ fn no_overcount(max: &mut u64, _: World<'_>, step: Step<'_>) -> Observation {
     match (reply.request.operation, &reply.answer) {
         (Operation::Add { delta }, _) if reply.outcome() == Outcome::Fail => *max -= delta,
         (_, Answer::Value(value)) if value > max => {
-            return Observation::violated(&[("node", &reply.request.server), ("value", value), ("max", max)]);
+            return Observation::violated(evidence::NoOvercount { node: &reply.request.server, value, max });
         }
         (_, Answer::Value(_)) => return Observation::Held,
         _ => {}
@@ -198,13 +197,13 @@ fn one_leader(
         return Observation::NotApplicable;
     };
     match leaders.get(&term) {
-        Some((other, first)) if *other != leader => Observation::violated(&[
-            ("term", &term),
-            ("first", first),
-            ("other", other),
-            ("node", &request.server),
-            ("leader", &leader),
-        ]),
+        Some((other, first)) if *other != leader => Observation::violated(evidence::OneLeader {
+            term: &term,
+            first,
+            other,
+            node: &request.server,
+            leader: &leader,
+        }),
         Some(_) => Observation::Held,
         None => {
             leaders.insert(term, (leader, request.server));
@@ -239,7 +238,7 @@ fn failover((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     } else if leader.is_some_and(|leader| group.contains(&leader)) {
         Observation::Held
     } else {
-        Observation::violated(&[("node", &request.server), ("leader", &leader_name(leader))])
+        Observation::violated(evidence::Failover { node: &request.server, leader: &leader_name(leader) })
     }
 }
 
@@ -261,8 +260,8 @@ trait Goal: Clone + Hash + Send + Sync + 'static {
 #[derive(Clone, Hash)]
 struct GoalMonitor<G>(G, Option<Evidence>);
 
-fn eventually(id: &'static str, goal: impl Goal) -> Property {
-    Property::new(id, PropertyKind::Eventually, Box::new(GoalMonitor(goal, Some(Evidence::new()))))
+fn eventually(id: PropertyId, goal: impl Goal) -> Property {
+    Property::new(id, PropertyKind::Eventually, Box::new(GoalMonitor(goal, Some(Evidence::default()))))
 }
 
 impl<G: Goal> Monitor for GoalMonitor<G> {
@@ -334,9 +333,13 @@ impl Goal for AvailabilityGoal {
     fn obligation(&self, world: World<'_>) -> Option<Evidence> {
         let is_stalled = |key: &String| !self.latest_us.contains_key(key);
         Some(match self.is_per_server {
-            true => vec![("node", world.servers().map(|server| server.id.to_string()).find(is_stalled)?)],
+            true => {
+                let node = world.servers().map(|server| server.id.to_string()).find(is_stalled)?;
+                evidence::Responsive { node: &node }.into_evidence()
+            }
             false => {
-                vec![("operation", ["write", "read", "cas"].map(str::to_owned).into_iter().find(is_stalled)?)]
+                let operation = ["write", "read", "cas"].map(str::to_owned).into_iter().find(is_stalled)?;
+                evidence::Progress { operation: &operation }.into_evidence()
             }
         })
     }
@@ -369,14 +372,10 @@ impl Goal for BroadcastDeliveryGoal {
         let missing = self.acknowledged.iter().find_map(|(message, origin)| {
             let lacks = |id: &NodeId| self.reads.get(id).is_none_or(|read| !read.contains(message));
             let node = world.servers().map(|server| server.id).find(lacks)?;
-            Some(vec![
-                ("node", node.to_string()),
-                ("message", message.to_string()),
-                ("origin", origin.to_string()),
-            ])
+            Some(evidence::Delivered { node: &node, message, origin }.into_evidence())
         });
         // Without a single acknowledgement, nothing has been shown to work.
-        missing.or(self.acknowledged.is_empty().then(Evidence::new))
+        missing.or(self.acknowledged.is_empty().then(Evidence::default))
     }
 }
 
@@ -431,7 +430,7 @@ impl Goal for CounterConvergenceGoal {
         let describe =
             |id| format!("{id}: {}", read(id).map_or_else(|| "?".to_owned(), |value| value.to_string()));
         let reads = || world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
-        (!is_met).then(|| vec![("reads", reads()), ("sum", self.acknowledged.to_string())])
+        (!is_met).then(|| evidence::Converges { reads: &reads(), sum: &self.acknowledged }.into_evidence())
     }
 }
 
@@ -457,6 +456,6 @@ impl Goal for LeaderAgreementGoal {
         let describe =
             |id| format!("{id}: {}", self.0.get(&id).map_or_else(|| "?".to_owned(), |it| leader_name(*it)));
         let answers = || world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
-        (!is_met).then(|| vec![("answers", answers())])
+        (!is_met).then(|| evidence::Agreement { answers: &answers() }.into_evidence())
     }
 }

@@ -23,7 +23,7 @@ use self::assumptions::{
     ANY_CRASHES, FLUSHED_CONSTRAINTS, ONE_CRASH_AT_A_TIME, REPLICATED_CONSTRAINTS, TRANSACTIONAL_CONSTRAINTS,
 };
 use self::model::QueueModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Queue>;
 type Node<'a> = TypedNode<'a, Queue>;
@@ -69,17 +69,6 @@ const LATE_JOIN: &str = "queue:joins-late;r1;s1;sends=0;consumers=1;latency_us=2
 const COMMITTED_TWICE: &str = "queue:commit-then-abort;r1;s1;sends=0;consumers=0;latency_us=2000-2000;\
     @50000do.c1.send.1.1;@75000oneway.n1.c1;@700000heal";
 
-const COMMITTED_KEPT: &str = "committed-kept";
-const IN_ORDER: &str = "in-order";
-const NO_DUPLICATE: &str = "no-duplicate";
-const NO_GAP: &str = "no-gap";
-const NONE_SKIPPED: &str = "none-skipped";
-const GROUP_ADVANCES: &str = "group-advances";
-const ONE_OWNER: &str = "one-owner";
-const ATOMIC: &str = "atomic";
-const NO_HANGING: &str = "no-hanging-transaction";
-const ABORTED_UNREAD: &str = "aborted-unread";
-
 const NAIVE: QueueModel = QueueModel { setting_constraints: &[] };
 
 /// All variants. The first is the default.
@@ -87,13 +76,29 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::ELIGIBLE_LEADER_REPLICAS
         .correct(
             ONE_CRASH_AT_A_TIME,
-            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
+            &[
+                property::COMMITTED_KEPT,
+                property::IN_ORDER,
+                property::NO_DUPLICATE,
+                property::NO_GAP,
+                property::ONE_OWNER,
+                property::NONE_SKIPPED,
+                property::GROUP_ADVANCES,
+            ],
         )
         .row(QueueModel { setting_constraints: REPLICATED_CONSTRAINTS }),
     &variant::ACKS_ALL
         .correct(
             ANY_CRASHES,
-            &[COMMITTED_KEPT, IN_ORDER, NO_DUPLICATE, NO_GAP, ONE_OWNER, NONE_SKIPPED, GROUP_ADVANCES],
+            &[
+                property::COMMITTED_KEPT,
+                property::IN_ORDER,
+                property::NO_DUPLICATE,
+                property::NO_GAP,
+                property::ONE_OWNER,
+                property::NONE_SKIPPED,
+                property::GROUP_ADVANCES,
+            ],
         )
         .row(QueueModel { setting_constraints: FLUSHED_CONSTRAINTS })
         .preset(&[setting::FLUSHES.preset(true), without![Rule::EligibleLeader]]),
@@ -101,15 +106,15 @@ static VARIANTS: &[&dyn Variant] = &[
         .correct(
             ONE_CRASH_AT_A_TIME,
             &[
-                COMMITTED_KEPT,
-                IN_ORDER,
-                NO_DUPLICATE,
-                ONE_OWNER,
-                NONE_SKIPPED,
-                GROUP_ADVANCES,
-                ATOMIC,
-                NO_HANGING,
-                ABORTED_UNREAD,
+                property::COMMITTED_KEPT,
+                property::IN_ORDER,
+                property::NO_DUPLICATE,
+                property::ONE_OWNER,
+                property::NONE_SKIPPED,
+                property::GROUP_ADVANCES,
+                property::ATOMIC,
+                property::NO_HANGING_TRANSACTION,
+                property::ABORTED_UNREAD,
             ],
         )
         .row(QueueModel { setting_constraints: TRANSACTIONAL_CONSTRAINTS })
@@ -120,31 +125,31 @@ static VARIANTS: &[&dyn Variant] = &[
             setting::PARTITIONS.preset(2),
         ]),
     &variant::ACKS_1
-        .naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .naive(UNREPLICATED_ACK, ONE_CRASH_AT_A_TIME, &[property::COMMITTED_KEPT])
         .row(NAIVE)
         .preset(&[setting::ACKS.preset(Acks::One)]),
     &variant::MIN_ISR_1
-        .naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .naive(SOLE_REPLICA_LOST, ONE_CRASH_AT_A_TIME, &[property::COMMITTED_KEPT])
         .row(NAIVE)
         .preset(&[setting::MIN_ISR.preset(1)]),
     &variant::UNCLEAN_ELECTION
-        .naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[COMMITTED_KEPT])
+        .naive(LAGGING_LEADER, ONE_CRASH_AT_A_TIME, &[property::COMMITTED_KEPT])
         .row(NAIVE)
         .preset(&[setting::UNCLEAN.preset(true), without![Rule::EligibleLeader]]),
     &variant::NO_IDEMPOTENCE
-        .naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[IN_ORDER, NO_DUPLICATE])
+        .naive(SENT_TWICE, ONE_CRASH_AT_A_TIME, &[property::IN_ORDER, property::NO_DUPLICATE])
         .row(NAIVE)
         .preset(&[setting::IDEMPOTENCE.preset(false)]),
     &variant::FIRE_AND_FORGET
-        .naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[NO_GAP])
+        .naive(LOST_SEND, ONE_CRASH_AT_A_TIME, &[property::NO_GAP])
         .row(NAIVE)
         .preset(&[setting::ACKS.preset(Acks::Zero), setting::IDEMPOTENCE.preset(false)]),
     &variant::JOINS_LATE
-        .naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[NONE_SKIPPED])
+        .naive(LATE_JOIN, ONE_CRASH_AT_A_TIME, &[property::NONE_SKIPPED])
         .row(NAIVE)
         .preset(&[setting::FROM_LATEST.preset(true)]),
     &variant::READ_UNCOMMITTED
-        .naive("queue:read-uncommitted;r1;s1", ONE_CRASH_AT_A_TIME, &[ABORTED_UNREAD])
+        .naive("queue:read-uncommitted;r1;s1", ONE_CRASH_AT_A_TIME, &[property::ABORTED_UNREAD])
         .row(NAIVE)
         .preset(&[
             setting::TRANSACTIONS.preset(true),
@@ -153,7 +158,7 @@ static VARIANTS: &[&dyn Variant] = &[
             setting::PARTITIONS.preset(2),
         ]),
     &variant::COMMIT_THEN_ABORT
-        .naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[NO_DUPLICATE])
+        .naive(COMMITTED_TWICE, ONE_CRASH_AT_A_TIME, &[property::NO_DUPLICATE])
         .row(NAIVE)
         .preset(&[
             setting::TRANSACTIONS.preset(true),

@@ -5,7 +5,8 @@ use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_protocol::queue::{AppState, Broker, Controller, Log, Queue, Replica, Stable, TopicPartition};
 use faultscope_sim::Status;
 
-use super::{Node, World, strings};
+use super::strings::stall;
+use super::{Node, World};
 
 /// Returns the number of a partition's records that exist only in the page cache.
 pub(super) fn unflushed(node: Node<'_>, partition: usize) -> u64 {
@@ -97,13 +98,12 @@ pub(super) fn leader_replica(world: World<'_>, partition: TopicPartition) -> Opt
 /// Explains a stall: the controller is down, a partition has no leader, or an ISR is too small.
 pub(super) fn stall_reason(world: World<'_>, min_isr: u64) -> Option<StallReason> {
     if world.servers().next()?.status != Status::Up {
-        return Some(StallReason::new(strings::NO_CONTROLLER, &[]));
+        return Some(stall::NoController.reason());
     }
     let partitions = &controller(world)?.partitions;
     if partitions.iter().any(|partition| partition.leader.is_none()) {
-        return Some(StallReason::new(strings::NO_LEADER, &[]));
+        return Some(stall::NoLeader.reason());
     }
     let smallest_isr = partitions.iter().map(|partition| partition.isr.len() as u64).min()?;
-    (smallest_isr < min_isr)
-        .then(|| StallReason::new(strings::TOO_FEW, &[("isr", &smallest_isr), ("min", &min_isr)]))
+    (smallest_isr < min_isr).then(|| stall::TooFew { isr: &smallest_isr, min: &min_isr }.reason())
 }

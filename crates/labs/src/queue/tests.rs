@@ -10,7 +10,6 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::run::session::Session;
-use faultscope_protocol::queue::{Rule, work_queue};
 use faultscope_sim::{Payload, StepKind};
 use serde_json::Value;
 
@@ -268,10 +267,4 @@ fn more_topics_than_partitions_is_rejected() {
         .expect("the settings should be rejected");
     let message = error.message(Lang::En);
     assert!(message.contains("topics") && message.contains("partitions=1"), "{message}");
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().chain(work_queue::Rule::ALL).copied().collect());
 }

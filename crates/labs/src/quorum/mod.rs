@@ -21,7 +21,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 use self::assumptions::ASSUMPTIONS;
 use self::model::{CART_COMMANDS, QuorumModel, REGISTER_COMMANDS};
 use self::properties::ConsistencyGuarantee;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Quorum>;
 type Node<'a> = TypedNode<'a, Quorum>;
@@ -58,28 +58,28 @@ const SKEWED_CLOCK: &str = "quorum:lww;r1;s1;commands=0;@5000clock.c2.-1000000.0
 /// All variants. The first is the default.
 static VARIANTS: &[&dyn Variant] = &[
     &STRICT,
-    &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &["fresh"]).row(STRICT.model).preset(&[
+    &variant::WEAK.naive(DISJOINT_QUORUMS, ASSUMPTIONS, &[property::FRESH]).row(STRICT.model).preset(&[
         without![Rule::WriteBack],
         setting::READ_QUORUM.preset(1),
         setting::WRITE_QUORUM.preset(1),
     ]),
     &variant::NO_VERSIONS
-        .naive(MISSED_WRITE, ASSUMPTIONS, &["fresh"])
+        .naive(MISSED_WRITE, ASSUMPTIONS, &[property::FRESH])
         .row(STRICT.model)
         .preset(&[without![Rule::NewestVersion]]),
     &variant::ABD
-        .correct(ASSUMPTIONS, &["linearizable", "fresh", "converges"])
+        .correct(ASSUMPTIONS, &[property::LINEARIZABLE, property::FRESH, property::CONVERGES])
         .row(QuorumModel { guarantee: ConsistencyGuarantee::Linearizable, ..STRICT.model }),
     &variant::SLOPPY
-        .naive(SLOPPY_WRITE, ASSUMPTIONS, &["fresh"])
+        .naive(SLOPPY_WRITE, ASSUMPTIONS, &[property::FRESH])
         .row(STRICT.model)
         .preset(&[setting::SERVERS.preset(5), without![Rule::OwnReplicas, Rule::WriteBack]]),
     &variant::LWW
-        .naive(SKEWED_CLOCK, ASSUMPTIONS, &["fresh", "no-update-lost"])
+        .naive(SKEWED_CLOCK, ASSUMPTIONS, &[property::FRESH, property::NO_UPDATE_LOST])
         .row(QuorumModel { commands: CART_COMMANDS, ..STRICT.model })
         .preset(&[setting::VERSIONS.preset(Versioning::Clock), without![Rule::WriteBack]]),
     &variant::SIBLINGS
-        .correct(ASSUMPTIONS, &["no-update-lost", "converges"])
+        .correct(ASSUMPTIONS, &[property::NO_UPDATE_LOST, property::CONVERGES])
         .row(QuorumModel { guarantee: ConsistencyGuarantee::NoLostUpdates, commands: CART_COMMANDS })
         .preset(&[
             setting::SERVERS.preset(5),
@@ -90,6 +90,6 @@ static VARIANTS: &[&dyn Variant] = &[
 
 /// Strict quorums (R + W > N) without write-back.
 const STRICT: VariantRow<QuorumModel> = variant::STRICT
-    .correct(ASSUMPTIONS, &["fresh", "converges"])
+    .correct(ASSUMPTIONS, &[property::FRESH, property::CONVERGES])
     .row(QuorumModel { guarantee: ConsistencyGuarantee::Fresh, commands: REGISTER_COMMANDS })
     .preset(&[without![Rule::WriteBack]]);

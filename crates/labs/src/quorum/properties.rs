@@ -7,10 +7,10 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::quorum::{
     Command, Note, Quorum, Records, Reply, Versioning, dominates, items, merge,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor, stable_hash};
+use faultscope_sim::{Observation, Property, StepKind, stable_hash};
 
 use super::query::{Hints, Store, replicas, storage};
-use super::strings::{format_items, format_value, setting};
+use super::strings::{evidence, format_items, format_value, property, setting};
 use super::{Step, World};
 
 /// The consistency guarantee that a variant is checked for.
@@ -33,23 +33,12 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
         is_pending: false,
     };
     let mut all = vec![
-        Property::eventually_on_request("converges", TypedMonitor::boxed(divergence, converges)),
-        Property::new("siblings-read", PropertyKind::Sometimes, TypedMonitor::boxed((), siblings_read)),
+        property::CONVERGES.eventually_on_request(divergence, converges),
+        property::SIBLINGS_READ.sometimes((), siblings_read),
     ];
     if guarantee != ConsistencyGuarantee::NoLostUpdates {
-        all.insert(
-            0,
-            Property::new(
-                "fresh",
-                PropertyKind::Always,
-                TypedMonitor::boxed(WriteHistory::default(), reads_are_fresh),
-            ),
-        );
-        all.push(Property::new(
-            "older-again",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(ReadHistory::default(), read_inversion),
-        ));
+        all.insert(0, property::FRESH.always(WriteHistory::default(), reads_are_fresh));
+        all.push(property::OLDER_AGAIN.sometimes(ReadHistory::default(), read_inversion));
     }
     if guarantee == ConsistencyGuarantee::Linearizable {
         all.insert(0, linearizability::property(REGISTER_ADAPTER));
@@ -57,14 +46,7 @@ pub(super) fn for_guarantee(guarantee: ConsistencyGuarantee, settings: &Settings
     if guarantee == ConsistencyGuarantee::NoLostUpdates
         || settings.read(setting::VERSIONS) == Versioning::Clock
     {
-        all.insert(
-            0,
-            Property::new(
-                "no-update-lost",
-                PropertyKind::Always,
-                TypedMonitor::boxed(LiveItems::default(), no_update_lost),
-            ),
-        );
+        all.insert(0, property::NO_UPDATE_LOST.always(LiveItems::default(), no_update_lost));
     }
     all
 }
@@ -137,12 +119,7 @@ fn reads_are_fresh(monitor: &mut WriteHistory, _: World<'_>, step: Step<'_>) -> 
                     monitor.ended_us.iter().filter(|&((other, _), &at_us)| other == key && at_us < u64::MAX);
                 let latest = completed.max_by_key(|&(_, at_us)| at_us).map(|((_, items), _)| &items[..]);
                 let latest = format_items(latest.unwrap_or_default());
-                Observation::violated(&[
-                    ("node", &node),
-                    ("key", key),
-                    ("value", &value),
-                    ("latest", &latest),
-                ])
+                Observation::violated(evidence::Fresh { node: &node, key, value: &value, latest: &latest })
             } else {
                 Observation::Held
             }
@@ -194,7 +171,7 @@ fn no_update_lost(monitor: &mut LiveItems, world: World<'_>, step: Step<'_>) -> 
         })
     };
     match monitor.items.iter().find(|item| !is_stored(item)).copied() {
-        Some((key, item)) => Observation::violated(&[("key", &key), ("value", &item)]),
+        Some((key, item)) => Observation::violated(evidence::NoUpdateLost { key: &key, value: &item }),
         None if stored.is_some() => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -265,7 +242,7 @@ fn siblings_read((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     match successful_reply(step) {
         Some((Reply::Value { key, records }, node)) if records.len() > 1 => {
             let values: Vec<String> = records.iter().map(|record| format_items(&record.items)).collect();
-            Observation::witnessed(&[("node", &node), ("key", key), ("values", &values.join(" | "))])
+            Observation::witnessed(evidence::SiblingsRead { node: &node, key, values: &values.join(" | ") })
         }
         _ => Observation::NotApplicable,
     }
@@ -291,12 +268,12 @@ fn read_inversion(monitor: &mut ReadHistory, _: World<'_>, step: Step<'_>) -> Ob
     if dominates(records, &before) {
         return Observation::NotApplicable;
     }
-    Observation::witnessed(&[
-        ("node", &node),
-        ("key", key),
-        ("value", &format_value(records)),
-        ("newer", &format_value(&before)),
-    ])
+    Observation::witnessed(evidence::OlderAgain {
+        node: &node,
+        key,
+        value: &format_value(records),
+        newer: &format_value(&before),
+    })
 }
 
 /// Maps commands and replies to register operations for the linearizability checker.

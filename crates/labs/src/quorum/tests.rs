@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Rule, Stable};
+use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
 use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
 
 use super::{DISJOINT_QUORUMS, LAB, MISSED_WRITE, SKEWED_CLOCK, SLOPPY_WRITE};
@@ -187,10 +187,4 @@ fn convergence_requires_anti_entropy() {
     };
     assert!(does_converge(&run));
     assert!(!does_converge(&run.replace("r1;s1", "r1;s1;without=write-back+anti-entropy")));
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }

@@ -15,11 +15,11 @@ use faultscope_framework::lab::schema::engine;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::raft::{MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, LEASE_ASSUMPTIONS};
 use self::model::RaftModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Raft>;
 type Node<'a> = TypedNode<'a, Raft>;
@@ -45,16 +45,16 @@ const PRE_VOTE: Params = Params { pre_vote: true, ..Params::PAPER };
 const SINGLE_SERVER_CHANGES: Params = Params { changes: MembershipMode::Single, ..PRE_VOTE };
 
 /// The safety properties of Figure 3, two supporting invariants, election liveness and linearizability (8).
-const GUARANTEES: &[&str] = &[
-    "election-safety",
-    "leader-append-only",
-    "log-matching",
-    "leader-completeness",
-    "state-machine-safety",
-    "one-vote-a-term",
-    "term-monotone",
-    "leader-elected",
-    "linearizable",
+const GUARANTEES: &[PropertyId] = &[
+    property::ELECTION_SAFETY,
+    property::LEADER_APPEND_ONLY,
+    property::LOG_MATCHING,
+    property::LEADER_COMPLETENESS,
+    property::STATE_MACHINE_SAFETY,
+    property::ONE_VOTE_A_TERM,
+    property::TERM_MONOTONE,
+    property::LEADER_ELECTED,
+    property::LINEARIZABLE,
 ];
 
 static BASIC: VariantRow<RaftModel> =
@@ -123,23 +123,32 @@ static VARIANTS: &[&dyn Variant] = &[
         .correct(ASSUMPTIONS, GUARANTEES)
         .row(RaftModel { base: Params { changes: MembershipMode::Joint, ..PRE_VOTE } }),
     &variant::COMMIT_BY_COUNTING
-        .naive(FIGURE_8, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .naive(FIGURE_8, ASSUMPTIONS, &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY])
         .row(RaftModel { base: Params::PAPER })
         .preset(&[without![Rule::Leaders4]]),
     &variant::FORGET_VOTE
         .naive(
             TWO_LEADERS_RUN,
             ASSUMPTIONS,
-            &["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"],
+            &[
+                property::ELECTION_SAFETY,
+                property::ONE_VOTE_A_TERM,
+                property::LOG_MATCHING,
+                property::STATE_MACHINE_SAFETY,
+            ],
         )
         .row(RaftModel { base: Params::PAPER })
         .preset(&[without![Rule::PersistentVote]]),
     &variant::NO_LOG_CHECK
-        .naive(STALE_CANDIDATE_RUN, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .naive(
+            STALE_CANDIDATE_RUN,
+            ASSUMPTIONS,
+            &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
+        )
         .row(RaftModel { base: Params::PAPER })
         .preset(&[without![Rule::UpToDate]]),
     &variant::FIXED_TIMEOUT
-        .naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &["leader-elected"])
+        .naive("raft:fixed-timeout;r1;s1", ASSUMPTIONS, &[property::LEADER_ELECTED])
         .row(RaftModel { base: Params::PAPER })
         .preset(&[
             without![Rule::RandomTimeout],
@@ -147,11 +156,15 @@ static VARIANTS: &[&dyn Variant] = &[
             setting::CLIENTS.preset(0),
         ]),
     &variant::LOCAL_READ
-        .naive(STALE_READ_RUN, ASSUMPTIONS, &["linearizable"])
+        .naive(STALE_READ_RUN, ASSUMPTIONS, &[property::LINEARIZABLE])
         .row(RaftModel { base: Params { reads: ReadMode::ReadIndex, ..Params::PAPER } })
         .preset(&[without![Rule::Read]]),
     &variant::EAGER_MEMBERSHIP
-        .naive(DISJOINT_MAJORITIES_RUN, ASSUMPTIONS, &["leader-completeness", "state-machine-safety"])
+        .naive(
+            DISJOINT_MAJORITIES_RUN,
+            ASSUMPTIONS,
+            &[property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY],
+        )
         .row(RaftModel { base: SINGLE_SERVER_CHANGES })
         .preset(&[without![Rule::ConfigOwnTerm]]),
 ];

@@ -17,11 +17,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::recovery::{CheckpointMethod, RecoveryNode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::RecoveryModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, RecoveryNode>;
 type Node<'a> = TypedNode<'a, RecoveryNode>;
@@ -37,7 +37,13 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const CLAIMS: &[&str] = &["cut-consistent", "money-conserved", "no-orphan", "permanent-kept", "answers-kept"];
+const CLAIMS: &[PropertyId] = &[
+    property::CUT_CONSISTENT,
+    property::MONEY_CONSERVED,
+    property::NO_ORPHAN,
+    property::PERMANENT_KEPT,
+    property::ANSWERS_KEPT,
+];
 
 /// Counterexample: one crash orphans messages that other branches have received.
 const DOMINO_RUN: &str = "recovery:independent;r1;s1;@1500000crash.n1;@1600000restart.n1";

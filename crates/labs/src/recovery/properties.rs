@@ -6,29 +6,22 @@ use faultscope_core::collections::VecMap;
 use faultscope_protocol::recovery::{
     Account, BranchStorage, CheckpointMethod, Message, OPENING_BALANCE, Reply,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{branch, recoverable_account};
+use super::strings::{evidence, property};
 use super::{Node, Step, World};
 
 /// Returns the properties shared by all variants.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new("cut-consistent", PropertyKind::Always, TypedMonitor::boxed(0, cut_consistent)),
-        Property::new("money-conserved", PropertyKind::Always, TypedMonitor::boxed(0, money_conserved)),
-        Property::new("no-orphan", PropertyKind::Always, TypedMonitor::boxed((), no_orphan)),
-        Property::new(
-            "permanent-kept",
-            PropertyKind::Always,
-            TypedMonitor::boxed(VecMap::new(), permanent_kept),
-        ),
-        Property::new("answers-kept", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), answers_kept)),
-        Property::new("money-moving", PropertyKind::Sometimes, TypedMonitor::boxed(0, money_in_flight)),
-        Property::new(
-            "others-go-back",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(VecMap::new(), cascading_rollback),
-        ),
+        property::CUT_CONSISTENT.always(0, cut_consistent),
+        property::MONEY_CONSERVED.always(0, money_conserved),
+        property::NO_ORPHAN.always((), no_orphan),
+        property::PERMANENT_KEPT.always(VecMap::new(), permanent_kept),
+        property::ANSWERS_KEPT.always(VecMap::new(), answers_kept),
+        property::MONEY_MOVING.sometimes(0, money_in_flight),
+        property::OTHERS_GO_BACK.sometimes(VecMap::new(), cascading_rollback),
     ]
 }
 
@@ -93,9 +86,11 @@ fn channel_totals(accounts: &[(NodeId, Account)]) -> impl Iterator<Item = (NodeI
 fn cut_consistent(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(cut) = completed_cut(line, world, step) else { return Observation::NotApplicable };
     match channel_totals(&cut.accounts).find(|(_, _, sent, received)| received > sent) {
-        Some((from, to, sent, received)) => {
-            Observation::violated(&[("from", &from), ("to", &to), ("amount", &(received - sent))])
-        }
+        Some((from, to, sent, received)) => Observation::violated(evidence::CutConsistent {
+            from: &from,
+            to: &to,
+            amount: &(received - sent),
+        }),
         None => Observation::Held,
     }
 }
@@ -109,7 +104,7 @@ fn money_conserved(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observat
     if sum == initial_total {
         Observation::Held
     } else {
-        Observation::violated(&[("sum", &sum), ("all", &initial_total)])
+        Observation::violated(evidence::MoneyConserved { sum: &sum, all: &initial_total })
     }
 }
 
@@ -124,11 +119,11 @@ fn no_orphan((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
             receiver.saved.peer_incarnations.get(&other.id).copied().unwrap_or(0) == sender.saved.incarnation;
         let (sent, received) = (sender.account.link(id).sent, receiver.account.link(other.id).received);
         if knows_incarnation && received > sent {
-            return Observation::violated(&[
-                ("node", &id),
-                ("from", &other.id),
-                ("amount", &(received - sent)),
-            ]);
+            return Observation::violated(evidence::NoOrphan {
+                node: &id,
+                from: &other.id,
+                amount: &(received - sent),
+            });
         }
     }
     let message = step.message_body();
@@ -146,11 +141,11 @@ fn permanent_kept(lines: &mut VecMap<NodeId, u32>, world: World<'_>, step: Step<
     };
     let known = lines.entry(node.id).or_default();
     if let Some(branch) = branch(node).filter(|branch| branch.saved.recovery_line < *known) {
-        return Observation::violated(&[
-            ("node", &node.id),
-            ("from", known),
-            ("to", &branch.saved.recovery_line),
-        ]);
+        return Observation::violated(evidence::PermanentKept {
+            node: &node.id,
+            from: known,
+            to: &branch.saved.recovery_line,
+        });
     }
     match durable_storage(node).map(|saved| saved.recovery_line) {
         Some(line) if line > *known => {
@@ -183,7 +178,9 @@ fn answers_kept(
             && branch.account.served.get(&client).is_none_or(|served| served.number < number)
     };
     match answered.iter().find(has_forgotten) {
-        Some((&(node, client), _)) => Observation::violated(&[("node", &node), ("client", &client)]),
+        Some((&(node, client), _)) => {
+            Observation::violated(evidence::AnswersKept { node: &node, client: &client })
+        }
         None if reply.is_some() => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -192,7 +189,9 @@ fn answers_kept(
 /// Detects when a cut contains money in flight.
 fn money_in_flight(line: &mut u32, world: World<'_>, step: Step<'_>) -> Observation {
     match completed_cut(line, world, step) {
-        Some(cut) if cut.in_flight > 0 => Observation::witnessed(&[("amount", &cut.in_flight)]),
+        Some(cut) if cut.in_flight > 0 => {
+            Observation::witnessed(evidence::MoneyMoving { amount: &cut.in_flight })
+        }
         _ => Observation::NotApplicable,
     }
 }
@@ -209,7 +208,7 @@ fn cascading_rollback(
     };
     let known = incarnations.insert(node.id, incarnation).unwrap_or(0);
     if incarnation > known && step.kind == StepKind::Deliver {
-        Observation::witnessed(&[("node", &node.id)])
+        Observation::witnessed(evidence::OthersGoBack { node: &node.id })
     } else {
         Observation::NotApplicable
     }

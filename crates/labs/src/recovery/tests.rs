@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_protocol::recovery::{Message, Note, Order, Reply, Rule};
+use faultscope_protocol::recovery::{Message, Note, Order, Reply};
 use faultscope_sim::{Action, MonitorStatus, Payload, Step, StepKind};
 
 use super::query::branch;
@@ -172,10 +172,4 @@ fn snapshot_without_channel_state_loses_money() {
             "{spec}"
         );
     }
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }

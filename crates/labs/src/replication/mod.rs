@@ -17,11 +17,11 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::replication::{Replication, ReplicationMode, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::ReplicationModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Replication>;
 type Node<'a> = TypedNode<'a, Replication>;
@@ -68,19 +68,23 @@ static QUORUM_ACK: VariantRow<ReplicationModel> =
 
 /// Writes are acknowledged without confirmation.
 static ASYNC: VariantRow<ReplicationModel> = variant::ASYNC
-    .naive(LOST_WRITE, ASSUMPTIONS, &["acknowledged-survive"])
+    .naive(LOST_WRITE, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
     .row(ReplicationModel)
     .preset(&[setting::WAIT_FOR.preset(0)]);
 
 /// One standby confirms each write, unless the primary times out.
 static SEMI_SYNC: VariantRow<ReplicationModel> = variant::SEMI_SYNC
-    .naive(DEGRADED, ASSUMPTIONS, &["acknowledged-survive"])
+    .naive(DEGRADED, ASSUMPTIONS, &[property::ACKNOWLEDGED_SURVIVE])
     .row(ReplicationModel)
     .preset(&[setting::STANDBYS.preset(1), setting::ASK.preset(1), without![Rule::KeepWaiting]]);
 
 /// Asynchronous replication without fencing of the old primary.
 static NO_FENCING: VariantRow<ReplicationModel> = variant::NO_FENCING
-    .naive(TWO_WRITERS, ASSUMPTIONS, &["one-writer", "acknowledged-survive", "log-prefix"])
+    .naive(
+        TWO_WRITERS,
+        ASSUMPTIONS,
+        &[property::ONE_WRITER, property::ACKNOWLEDGED_SURVIVE, property::LOG_PREFIX],
+    )
     .row(ReplicationModel)
     .preset(&[setting::WAIT_FOR.preset(0), without![Rule::Fence]]);
 
@@ -95,7 +99,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &SEMI_SYNC,
     &NO_FENCING,
     &variant::PULL_COPY
-        .naive(FALSE_SUSPICION, ASSUMPTIONS, &["caught-up", "acknowledged-survive"])
+        .naive(FALSE_SUSPICION, ASSUMPTIONS, &[property::CAUGHT_UP, property::ACKNOWLEDGED_SURVIVE])
         .row(ReplicationModel)
         .preset(&[
             setting::WAIT_FOR.preset(0),
@@ -104,4 +108,10 @@ static VARIANTS: &[&dyn Variant] = &[
         ]),
 ];
 
-const CLAIMS: &[&str] = &["acknowledged-survive", "log-prefix", "one-writer", "primary-reads", "caught-up"];
+const CLAIMS: &[PropertyId] = &[
+    property::ACKNOWLEDGED_SURVIVE,
+    property::LOG_PREFIX,
+    property::ONE_WRITER,
+    property::PRIMARY_READS,
+    property::CAUGHT_UP,
+];

@@ -16,7 +16,7 @@ use faultscope_protocol::replication::{
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, command_name, setting};
+use super::strings::{argument, command, command_name, setting, stall};
 use super::{Step, World, properties, query};
 
 pub(super) struct ReplicationModel;
@@ -101,13 +101,12 @@ impl LabModel for ReplicationModel {
     /// Explains a stall: there is no primary, or it cannot reach enough standbys.
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let Some(primary) = query::primary(world) else {
-            return Some(StallReason::new(strings::NO_PRIMARY, &[]));
+            return Some(stall::NoPrimary.reason());
         };
         let (needed, up) = query::standby_availability(world, primary)?;
         let is_waiting = query::as_server(primary)?.leading.as_ref().is_some_and(|it| !it.waiting.is_empty());
-        let facts: &[(&'static str, &dyn ToString)] =
-            &[("primary", &primary.id), ("needed", &needed), ("up", &up)];
-        (is_waiting && up < needed).then(|| StallReason::new(strings::TOO_FEW, facts))
+        (is_waiting && up < needed)
+            .then(|| stall::TooFew { primary: &primary.id, needed: &needed, up: &up }.reason())
     }
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {

@@ -10,12 +10,10 @@ use faultscope_framework::lab::linearizability::{
 };
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::replication::{Log, Message, Record, Reply, SERVER, Server, Write};
-use faultscope_sim::{
-    HistorySource, Monitor, Observation, Property, PropertyKind, StableHasher, StepKind, TypedMonitor,
-};
+use faultscope_sim::{HistorySource, Monitor, Observation, Property, PropertyKind, StableHasher, StepKind};
 
 use super::query::{self, as_server};
-use super::strings::{record_label, setting};
+use super::strings::{evidence, property, record_label, setting};
 use super::{Node, Step, World};
 
 /// Returns the lab's properties.
@@ -23,17 +21,13 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let timeout_us = settings.read(setting::PULL_US) * 2 + settings.read(setting::RESEND_US) * 5;
     let lag = LagMonitor { has_held: false, timeout_us, targets: VecMap::new() };
     vec![
-        Property::new(
-            "acknowledged-survive",
-            PropertyKind::Always,
-            TypedMonitor::boxed(DurabilityMonitor::default(), acknowledged_survive),
-        ),
-        Property::new("log-prefix", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), log_prefix)),
-        Property::new("one-writer", PropertyKind::Always, TypedMonitor::boxed(VecMap::new(), one_writer)),
-        Property::new("primary-reads", PropertyKind::Always, Box::new(ReadMonitor::default())),
-        Property::eventually_on_request("caught-up", TypedMonitor::boxed(lag, caught_up)),
-        Property::new("stale-read", PropertyKind::Sometimes, TypedMonitor::boxed(VecMap::new(), stale_read)),
-        Property::new("two-primaries", PropertyKind::Sometimes, TypedMonitor::boxed((), two_primaries)),
+        property::ACKNOWLEDGED_SURVIVE.always(DurabilityMonitor::default(), acknowledged_survive),
+        property::LOG_PREFIX.always(VecMap::new(), log_prefix),
+        property::ONE_WRITER.always(VecMap::new(), one_writer),
+        Property::new(property::PRIMARY_READS, PropertyKind::Always, Box::new(ReadMonitor::default())),
+        property::CAUGHT_UP.eventually_on_request(lag, caught_up),
+        property::STALE_READ.sometimes(VecMap::new(), stale_read),
+        property::TWO_PRIMARIES.sometimes((), two_primaries),
     ]
 }
 
@@ -72,7 +66,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: World<'_>, step:
         return if has_write {
             Observation::Held
         } else {
-            Observation::violated(&[("write", &write), ("primary", &primary.id)])
+            Observation::violated(evidence::AcknowledgedSurvive { write: &write, primary: &primary.id })
         };
     }
     let Some((node, server)) = stepped_server(world, step).filter(|(_, server)| server.leading.is_some())
@@ -92,7 +86,7 @@ fn acknowledged_survive(monitor: &mut DurabilityMonitor, world: World<'_>, step:
     }
     let held: VecSet<Write> = server.log.iter().filter_map(|(_, record)| record.write).collect();
     match monitor.acknowledged.iter().find(|write| !held.contains(write)) {
-        Some(write) => Observation::violated(&[("write", write), ("primary", &node.id)]),
+        Some(write) => Observation::violated(evidence::AcknowledgedSurvive { write, primary: &node.id }),
         None => Observation::NotApplicable,
     }
 }
@@ -116,13 +110,13 @@ fn log_prefix(checked: &mut CheckedPrefixes, world: World<'_>, step: Step<'_>) -
     checked.insert(node.id, (server.epoch, primary.id, server.written));
     let differs = |lsn: &u64| server.log.get(*lsn) != theirs.log.get(*lsn);
     match (from + 1..=server.written).find(differs) {
-        Some(lsn) => Observation::violated(&[
-            ("lsn", &lsn),
-            ("standby", &node.id),
-            ("ours", &label_at(&server.log, lsn)),
-            ("primary", &primary.id),
-            ("theirs", &label_at(&theirs.log, lsn)),
-        ]),
+        Some(lsn) => Observation::violated(evidence::LogPrefix {
+            lsn: &lsn,
+            standby: &node.id,
+            ours: &label_at(&server.log, lsn),
+            primary: &primary.id,
+            theirs: &label_at(&theirs.log, lsn),
+        }),
         None if from < server.written => Observation::Held,
         None => Observation::NotApplicable,
     }
@@ -145,7 +139,11 @@ fn one_writer(writers: &mut VecMap<u32, NodeId>, world: World<'_>, step: Step<'_
     }
     match *writers.entry(server.epoch).or_insert(node.id) {
         first if first == node.id => Observation::Held,
-        first => Observation::violated(&[("epoch", &server.epoch), ("first", &first), ("second", &node.id)]),
+        first => Observation::violated(evidence::OneWriter {
+            epoch: &server.epoch,
+            first: &first,
+            second: &node.id,
+        }),
     }
 }
 
@@ -236,7 +234,7 @@ fn primary_reads(monitor: &mut ReadMonitor, world: World<'_>, step: Step<'_>) ->
     monitor.rows.call(op, client, client.to_string(), operation);
     match monitor.rows.complete(op, step.at_us, &CallOutcome::Completed(result)) {
         Observation::Held if operation != KeyOperation::Read => Observation::NotApplicable,
-        Observation::Violated(_) => Observation::violated(&[("client", &client)]),
+        Observation::Violated(_) => Observation::violated(evidence::PrimaryReads { client: &client }),
         observation => observation,
     }
 }
@@ -284,7 +282,11 @@ fn stale_read(last: &mut VecMap<NodeId, Write>, _: World<'_>, step: Step<'_>) ->
     match (reply, last.get(&client).copied()) {
         (Reply::Written { write }, _) => drop(last.insert(client, write)),
         (Reply::Found { at, write: found }, Some(write)) if found < Some(write) => {
-            return Observation::witnessed(&[("client", &client), ("write", &write), ("server", &at)]);
+            return Observation::witnessed(evidence::StaleRead {
+                client: &client,
+                write: &write,
+                server: &at,
+            });
         }
         _ => {}
     }
@@ -299,7 +301,9 @@ fn two_primaries((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let is_leading = |node: &Node<'_>| as_server(*node).is_some_and(|server| server.leading.is_some());
     let mut leading = world.servers().filter(is_leading).map(|node| node.id);
     match (leading.next(), leading.next()) {
-        (Some(first), Some(second)) => Observation::witnessed(&[("first", &first), ("second", &second)]),
+        (Some(first), Some(second)) => {
+            Observation::witnessed(evidence::TwoPrimaries { first: &first, second: &second })
+        }
         _ => Observation::NotApplicable,
     }
 }

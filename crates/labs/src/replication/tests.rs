@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::replication::{Message, Reply, Rule, Stable, Write};
+use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{History, Step, StepKind, World};
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
@@ -189,12 +189,6 @@ fn primary_reads_verdict_matches_stateright() {
         .replace(";@400000", ";@330000do.c1.cancel;@360000do.c1.read.n1;@400000");
     assert_eq!(check_with_stateright(&cancelled, 4_000_000), (false, 2));
     assert!(!violated_properties(&cancelled, 4).contains(&"primary-reads"));
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect());
 }
 
 /// Trials measure the lag without using the formula.

@@ -16,12 +16,12 @@ use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Ring, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::experiments::cli_tool;
 use self::model::RingModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Ring>;
 type Node<'a> = TypedNode<'a, Ring>;
@@ -49,12 +49,24 @@ pub static LAB: Lab = Lab {
 };
 
 /// Bounded loads do not claim minimal movement, since a change displaces a few other keys.
-const BOUNDED_CLAIMS: &[&str] = &["one-owner", "within-bound", "distinct-replicas", "no-miss", "placed"];
+const BOUNDED_CLAIMS: &[PropertyId] = &[
+    property::ONE_OWNER,
+    property::WITHIN_BOUND,
+    property::DISTINCT_REPLICAS,
+    property::NO_MISS,
+    property::PLACED,
+];
 
-const CLAIMS: &[&str] = &["one-owner", "only-what-must", "distinct-replicas", "no-miss", "placed"];
+const CLAIMS: &[PropertyId] = &[
+    property::ONE_OWNER,
+    property::ONLY_WHAT_MUST,
+    property::DISTINCT_REPLICAS,
+    property::NO_MISS,
+    property::PLACED,
+];
 
 /// The properties that every modulo placement violates.
-const VIOLATED_CLAIMS: &[&str] = &["one-owner", "only-what-must", "no-miss"];
+const VIOLATED_CLAIMS: &[PropertyId] = &[property::ONE_OWNER, property::ONLY_WHAT_MUST, property::NO_MISS];
 
 /// Counterexample: the second server is removed from the list.
 const SERVER_REMOVED: &str = "ring:by-position;r1;s1;join_after_us=0;leave_after_us=0;@200000do.n2.leave";
@@ -74,7 +86,7 @@ static BY_POSITION: VariantRow<RingModel> = variant::BY_POSITION
 
 /// A ring whose unmixed hash clusters keys.
 static UNMIXED: VariantRow<RingModel> = variant::UNMIXED
-    .naive("ring:unmixed;r1;s1", ASSUMPTIONS, &["within-bound"])
+    .naive("ring:unmixed;r1;s1", ASSUMPTIONS, &[property::WITHIN_BOUND])
     .row(RingModel { algorithm: Algorithm::Unmixed })
     .preset(&[setting::BOUND_PERCENT.preset(200)]);
 
@@ -104,7 +116,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &BY_POSITION,
     &UNMIXED,
     &variant::NEXT_POINTS
-        .naive("ring:next-points;r1;s1", ASSUMPTIONS, &["distinct-replicas"])
+        .naive("ring:next-points;r1;s1", ASSUMPTIONS, &[property::DISTINCT_REPLICAS])
         .row(RingModel { algorithm: Algorithm::Ring })
         .preset(&[without![Rule::DistinctNodes]]),
 ];

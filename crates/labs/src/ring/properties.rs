@@ -10,36 +10,33 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Command, Items, Reply, Version, View, key_name};
-use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{NodeDigestFn, Observation, Property, PropertyId, PropertyKind, StepKind, TypedMonitor};
 
 use super::query::{durable_store, has_load_bound, read_members};
+use super::strings::{evidence, property};
 use super::{Node, Step, World};
 
 /// Returns the properties that `algorithm` satisfies or claims to.
 pub(super) fn for_algorithm(algorithm: Algorithm) -> Vec<Property> {
     let mut properties = vec![
-        view_property("one-owner", PropertyKind::Always, one_owner),
-        view_property("distinct-replicas", PropertyKind::Always, distinct_replicas),
-        Property::new("no-miss", PropertyKind::Always, TypedMonitor::boxed(ReadMonitor::default(), no_miss)),
-        Property::new(
-            "placed",
-            PropertyKind::Eventually,
-            TypedMonitor::boxed(PlacementMonitor::default(), fully_placed),
-        ),
-        view_property("overloaded", PropertyKind::Sometimes, overloaded),
+        view_property(property::ONE_OWNER, PropertyKind::Always, one_owner),
+        view_property(property::DISTINCT_REPLICAS, PropertyKind::Always, distinct_replicas),
+        property::NO_MISS.always(ReadMonitor::default(), no_miss),
+        property::PLACED.eventually(PlacementMonitor::default(), fully_placed),
+        view_property(property::OVERLOADED, PropertyKind::Sometimes, overloaded),
     ];
     if has_load_bound(algorithm) {
-        properties.insert(1, view_property("within-bound", PropertyKind::Always, within_bound));
+        properties.insert(1, view_property(property::WITHIN_BOUND, PropertyKind::Always, within_bound));
     }
     if algorithm != Algorithm::BoundedLoad {
-        properties.insert(1, view_property("only-what-must", PropertyKind::Always, minimal_movement));
+        properties.insert(1, view_property(property::ONLY_WHAT_MUST, PropertyKind::Always, minimal_movement));
     }
     properties
 }
 
 /// Creates a property that is checked whenever a node persists a different view.
 fn view_property(
-    id: &'static str,
+    id: PropertyId,
     mode: PropertyKind,
     check: fn(&mut LatestView, World<'_>, Step<'_>) -> Observation,
 ) -> Property {
@@ -85,12 +82,12 @@ fn one_owner(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obser
         |key: u32| owner(key).and_then(|node| disks.get(&node)).is_some_and(|items| items.contains_key(&key));
     let mut missing = params.key_ids().filter(|&key| !has_key(key));
     let Some(key) = missing.next() else { return Observation::Held };
-    Observation::Violated(vec![
-        ("view", view.version().to_string()),
-        ("key", key_name(key)),
-        ("owner", owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string())),
-        ("missing", (1 + missing.count()).to_string()),
-    ])
+    Observation::violated(evidence::OneOwner {
+        view: &view.version(),
+        key: &key_name(key),
+        owner: &owner(key).map_or_else(|| "—".to_owned(), |node| node.to_string()),
+        missing: &(1 + missing.count()),
+    })
 }
 
 fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
@@ -105,13 +102,13 @@ fn minimal_movement(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -
     let moved = before.owners_changed(after);
     match moved.iter().find(|moved| new.contains(&moved.from) && old.contains(&moved.to)) {
         None => Observation::Held,
-        Some(wrong) => Observation::Violated(vec![
-            ("key", key_name(wrong.key)),
-            ("from", wrong.from.to_string()),
-            ("to", wrong.to.to_string()),
-            ("moved", moved.len().to_string()),
-            ("keys", params.key_count().to_string()),
-        ]),
+        Some(wrong) => Observation::violated(evidence::OnlyWhatMust {
+            key: &key_name(wrong.key),
+            from: &wrong.from,
+            to: &wrong.to,
+            moved: &moved.len(),
+            keys: &params.key_count(),
+        }),
     }
 }
 
@@ -127,12 +124,12 @@ fn distinct_replicas(latest: &mut LatestView, world: World<'_>, step: Step<'_>) 
         let nodes: VecSet<NodeId> = view.replicas(key).into_iter().collect();
         if nodes.len() < expected {
             let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-            return Observation::Violated(vec![
-                ("key", key_name(key)),
-                ("found", nodes.len().to_string()),
-                ("wanted", expected.to_string()),
-                ("nodes", names.join(" ")),
-            ]);
+            return Observation::violated(evidence::DistinctReplicas {
+                key: &key_name(key),
+                found: &nodes.len(),
+                wanted: &expected,
+                nodes: &names.join(" "),
+            });
         }
     }
     Observation::Held
@@ -188,12 +185,12 @@ fn check_read(
     if found.is_some_and(|found| found >= expected) {
         return Observation::Held;
     }
-    Observation::Violated(vec![
-        ("client", client.to_string()),
-        ("key", key_name(key)),
-        ("found", found.map_or_else(|| "∅".to_owned(), format_version)),
-        ("wanted", format_version(expected)),
-    ])
+    Observation::violated(evidence::NoMiss {
+        client: &client,
+        key: &key_name(key),
+        found: &found.map_or_else(|| "∅".to_owned(), format_version),
+        wanted: &format_version(expected),
+    })
 }
 
 /// Formats a version in a language-neutral form, such as `c1#3`.
@@ -274,13 +271,13 @@ fn within_bound(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Ob
     if (count - 1) * nodes * 100 < total * percent {
         return Observation::Held;
     }
-    Observation::Violated(vec![
-        ("node", node.to_string()),
-        ("keys", count.to_string()),
-        ("ideal", (total / nodes).to_string()),
-        ("percent", (count * nodes * 100 / total.max(1)).to_string()),
-        ("bound", percent.to_string()),
-    ])
+    Observation::violated(evidence::WithinBound {
+        node: &node,
+        keys: &count,
+        ideal: &(total / nodes),
+        percent: &(count * nodes * 100 / total.max(1)),
+        bound: &percent,
+    })
 }
 
 fn overloaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Observation {
@@ -291,10 +288,10 @@ fn overloaded(latest: &mut LatestView, world: World<'_>, step: Step<'_>) -> Obse
     if count * nodes * 5 < total * 6 {
         return Observation::Held;
     }
-    Observation::Witnessed(vec![
-        ("node", node.to_string()),
-        ("keys", count.to_string()),
-        ("ideal", (total / nodes).to_string()),
-        ("percent", (count * nodes * 100 / total.max(1)).saturating_sub(100).to_string()),
-    ])
+    Observation::witnessed(evidence::Overloaded {
+        node: &node,
+        keys: &count,
+        ideal: &(total / nodes),
+        percent: &(count * nodes * 100 / total.max(1)).saturating_sub(100),
+    })
 }

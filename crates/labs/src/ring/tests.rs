@@ -82,7 +82,7 @@ fn naive_variants_violate_all_their_claims() {
             continue;
         };
         let session = play(spec, 2_000_000);
-        let claims: BTreeSet<&str> = variant.info().claims.iter().copied().collect();
+        let claims: BTreeSet<&str> = variant.info().claims.iter().map(|claim| claim.as_str()).collect();
         assert_eq!(violations(&session), claims, "{spec}");
     }
 }

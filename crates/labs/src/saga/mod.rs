@@ -16,11 +16,11 @@ mod view;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_framework::without;
 use faultscope_protocol::saga::{CoordinationStyle, Rule, Saga};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, OUTBOX_ASSUMPTIONS};
 use self::model::SagaModel;
-use self::strings::{setting, variant};
+use self::strings::{property, setting, variant};
 
 type World<'a> = TypedWorld<'a, Saga>;
 type Node<'a> = TypedNode<'a, Saga>;
@@ -36,8 +36,9 @@ pub static LAB: Lab = Lab {
     ..strings::LAB
 };
 
-const CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends"];
-const TCC_CLAIMS: &[&str] = &["money-conserved", "all-or-nothing", "order-ends", "no-hold-left"];
+const CLAIMS: &[PropertyId] = &[property::MONEY_CONSERVED, property::ALL_OR_NOTHING, property::ORDER_ENDS];
+const TCC_CLAIMS: &[PropertyId] =
+    &[property::MONEY_CONSERVED, property::ALL_OR_NOTHING, property::ORDER_ENDS, property::NO_HOLD_LEFT];
 
 /// Lost responses cause duplicate requests.
 const DUPLICATE_REQUEST_RUN: &str = "saga:no-idempotence;r1;s10;@400000loss.285605";
@@ -61,15 +62,15 @@ static VARIANTS: &[&dyn Variant] = &[
         .row(SagaModel { style: CoordinationStyle::Outbox })
         .preset(&[setting::ROOMS.preset(3)]),
     &variant::NO_IDEMPOTENCE
-        .naive(DUPLICATE_REQUEST_RUN, ASSUMPTIONS, &["money-conserved", "all-or-nothing"])
+        .naive(DUPLICATE_REQUEST_RUN, ASSUMPTIONS, &[property::MONEY_CONSERVED, property::ALL_OR_NOTHING])
         .row(SagaModel { style: CoordinationStyle::Orchestrated })
         .preset(&[without![Rule::Idempotence]]),
     &variant::DUAL_WRITE
-        .naive(LOST_EVENT_RUN, ASSUMPTIONS, &["order-ends"])
+        .naive(LOST_EVENT_RUN, ASSUMPTIONS, &[property::ORDER_ENDS])
         .row(SagaModel { style: CoordinationStyle::Choreographed })
         .preset(&[without![Rule::Outbox]]),
     &variant::SUSPENDED_TRY
-        .naive(LATE_TRY_RUN, ASSUMPTIONS, &["no-hold-left"])
+        .naive(LATE_TRY_RUN, ASSUMPTIONS, &[property::NO_HOLD_LEFT])
         .row(SagaModel { style: CoordinationStyle::Tcc })
         .preset(&[without![Rule::LateTry]]),
 ];

@@ -13,7 +13,7 @@ use faultscope_framework::lab::schema::{
 use faultscope_protocol::saga::{Command, CoordinationStyle, ORDERS, PAYMENT, Params, Rule, SELLER, Saga};
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{self, argument, command, command_name, setting};
+use super::strings::{argument, command, command_name, setting, stall};
 use super::{World, properties, query};
 
 pub(super) struct SagaModel {
@@ -108,7 +108,7 @@ impl LabModel for SagaModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let order = query::newest_open_order(query::order_service(world)?)?;
-        Some(StallReason::new(strings::NOT_ENDED, &[("order", &order)]))
+        Some(stall::NotEnded { order: &order }.reason())
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -2,34 +2,27 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::saga::{CoordinationStyle, Message, Note, Order, Params, Reply, State};
-use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
+use faultscope_sim::{Observation, Property};
 
 use super::query::{self, MoneyBreakdown};
+use super::strings::{evidence, property};
 use super::{Step, World};
 
 /// Returns the properties that apply to `style`.
 pub(super) fn all(style: CoordinationStyle, timeout_us: u64) -> Vec<Property> {
     let open_orders = OpenOrders { timeout_us, open: Vec::new() };
     let mut properties = vec![
-        Property::new("money-conserved", PropertyKind::Always, TypedMonitor::boxed((), money_conserved)),
-        Property::new("all-or-nothing", PropertyKind::Always, TypedMonitor::boxed((), all_or_nothing)),
-        Property::eventually_on_request("order-ends", TypedMonitor::boxed(open_orders, order_ends)),
-        Property::new("dirty-read", PropertyKind::Sometimes, TypedMonitor::boxed(Vec::new(), dirty_read)),
+        property::MONEY_CONSERVED.always((), money_conserved),
+        property::ALL_OR_NOTHING.always((), all_or_nothing),
+        property::ORDER_ENDS.eventually_on_request(open_orders, order_ends),
+        property::DIRTY_READ.sometimes(Vec::new(), dirty_read),
     ];
     match style {
         CoordinationStyle::Tcc => {
-            properties.push(Property::new(
-                "no-hold-left",
-                PropertyKind::Always,
-                TypedMonitor::boxed((), no_leaked_reservation),
-            ));
+            properties.push(property::NO_HOLD_LEFT.always((), no_leaked_reservation));
         }
         CoordinationStyle::Outbox => {
-            properties.push(Property::new(
-                "soft-state",
-                PropertyKind::Sometimes,
-                TypedMonitor::boxed((), soft_state),
-            ));
+            properties.push(property::SOFT_STATE.sometimes((), soft_state));
         }
         CoordinationStyle::Orchestrated | CoordinationStyle::Choreographed => {}
     }
@@ -49,10 +42,7 @@ fn money_conserved((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     }
     let money = MoneyBreakdown::from_world(world);
     if money.sum() != money.initial {
-        return Observation::Violated(vec![
-            ("sum", money.sum().to_string()),
-            ("whole", money.initial.to_string()),
-        ]);
+        return Observation::violated(evidence::MoneyConserved { sum: &money.sum(), whole: &money.initial });
     }
     if money.in_transit != 0 || money.held != 0 { Observation::Held } else { Observation::NotApplicable }
 }
@@ -68,8 +58,7 @@ fn all_or_nothing((): &mut (), world: World<'_>, step: Step<'_>) -> Observation 
     if done == 0 || done == total {
         return Observation::Held;
     }
-    let evidence = [("order", order.to_string()), ("done", done.to_string()), ("all", total.to_string())];
-    Observation::Violated(evidence.into())
+    Observation::violated(evidence::AllOrNothing { order: &order, done: &done, all: &total })
 }
 
 /// Checks that no reservation outlives its order.
@@ -81,9 +70,11 @@ fn no_leaked_reservation((): &mut (), world: World<'_>, step: Step<'_>) -> Obser
     for (node, service) in query::services(world) {
         if let Some(&order) = service.holds.iter().find(|&&order| !query::is_open(world, order)) {
             let amount = node.params().map_or(0, |params: &Params| params.amount(order, node.id).abs());
-            let evidence =
-                [("order", order.to_string()), ("node", node.id.to_string()), ("amount", amount.to_string())];
-            return Observation::Violated(evidence.into());
+            return Observation::violated(evidence::NoHoldLeft {
+                order: &order,
+                node: &node.id,
+                amount: &amount,
+            });
         }
         if !service.holds.is_empty() {
             observation = Observation::Held;
@@ -126,7 +117,7 @@ fn dirty_read(observed: &mut Vec<(NodeId, Order)>, world: World<'_>, step: Step<
     };
     let is_undone = |order| service.state(order) == Some(State::Undone);
     if let Some((_, order)) = observed.iter().find(|&&(node, order)| node == id && is_undone(order)) {
-        return Observation::Witnessed(vec![("node", id.to_string()), ("order", order.to_string())]);
+        return Observation::witnessed(evidence::DirtyRead { node: &id, order: &order });
     }
     observed.retain(|&(_, order)| query::is_open(world, order));
     let is_read = matches!(step.reply(), Some(Reply::Balance(_)));
@@ -149,7 +140,7 @@ fn soft_state((): &mut (), world: World<'_>, _: Step<'_>) -> Observation {
             .is_some_and(|&(number, is_done)| is_done && number == order.number)
     };
     match orders.open.keys().find(is_acknowledged) {
-        Some(order) => Observation::Witnessed(vec![("order", order.to_string())]),
+        Some(order) => Observation::witnessed(evidence::SoftState { order: &order }),
         None => Observation::NotApplicable,
     }
 }

@@ -7,7 +7,7 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::saga::{Rule, Saga};
+use faultscope_protocol::saga::Saga;
 use faultscope_scene::Shape;
 use faultscope_sim::{Node, World};
 
@@ -119,12 +119,6 @@ fn money_total_is_always_visible() {
             }
         }
     }
-}
-
-#[test]
-fn every_rule_is_documented() {
-    let explained: BTreeSet<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
-    assert_eq!(explained, Rule::ALL.iter().copied().collect::<BTreeSet<_>>());
 }
 
 #[test]

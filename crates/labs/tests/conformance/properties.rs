@@ -14,7 +14,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyKind, Run};
+use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
 use faultscope_testing::{Tier, by_tier};
 
 use super::harness::{Check, per_lab};
@@ -167,7 +167,8 @@ fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: 
     session.play_ahead(last_us + 10_000_000, 500_000);
     let claims = variant.info().claims;
     let is_violated = session.properties().iter().any(|property| {
-        claims.contains(&property.id) && verdict::for_session(&session, property).is_violated()
+        claims.iter().any(|claim| claim.as_str() == property.id)
+            && verdict::for_session(&session, property).is_violated()
     });
     assert!(is_violated, "{spec} violates none of {claims:?}");
 }
@@ -211,7 +212,7 @@ fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
         let ids: BTreeSet<&str> = checked.properties.iter().map(|outcome| outcome.id).collect();
         for claim in variant.info().claims {
             assert!(
-                ids.contains(claim),
+                ids.contains(claim.as_str()),
                 "{} claims {claim}, which is not checked",
                 qualified_name(lab, variant)
             );
@@ -227,7 +228,7 @@ fn every_lab_checks_correct_and_naive_variants(lab: &'static Lab) {
 fn liveness_is_decided_only_after_healing(lab: &'static Lab) {
     let never = || {
         Property::new(
-            "never",
+            PropertyId::unchecked("never"),
             PropertyKind::Eventually,
             FnMonitor::boxed((), |(), _, _| Observation::NotApplicable),
         )

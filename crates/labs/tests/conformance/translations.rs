@@ -73,7 +73,7 @@ fn properties_rules_and_kinds_are_explained(lab: &'static Lab) {
         for property in properties(variant, &settings) {
             let strings = lab.property(property.id);
             let strings = strings.unwrap_or_else(|| panic!("{name}: {} has no strings", property.id));
-            for text in [strings.title, strings.sentence, strings.finding] {
+            for text in [strings.title, strings.sentence].into_iter().chain(strings.finding) {
                 assert_translated(text, property.id);
             }
         }

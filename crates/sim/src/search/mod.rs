@@ -47,7 +47,8 @@ use visited::VisitedSet;
 
 use crate::action::{Action, ScheduledAction};
 use crate::config::SimConfig;
-use crate::monitor::{Evidence, PropertyKind};
+use crate::monitor::PropertyKind;
+use crate::names::Evidence;
 use crate::run::Run;
 
 /// An incremental state-space search.
@@ -61,19 +62,20 @@ use crate::run::Run;
 /// use std::sync::Arc;
 ///
 /// use faultscope_sim::{
-///     Bounds, FnMonitor, Observation, Property, PropertyKind, Run, Search, SearchVerdict, SimConfig,
+///     Bounds, Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run, Search, SearchVerdict,
+///     SimConfig,
 /// };
 /// use heartbeat::Server;
 ///
 /// let monitor = FnMonitor::boxed((), |_state, world, _step| {
 ///     let mut servers = world.servers().filter_map(|node| node.machine::<Server>());
 ///     if servers.any(|server| server.received > 0) {
-///         Observation::Witnessed(Vec::new())
+///         Observation::Witnessed(Evidence::default())
 ///     } else {
 ///         Observation::NotApplicable
 ///     }
 /// });
-/// let properties = vec![Property::new("received", PropertyKind::Sometimes, monitor)];
+/// let properties = vec![Property::new(PropertyId::unchecked("received"), PropertyKind::Sometimes, monitor)];
 /// let run = Run::new(Arc::new(SimConfig { properties, ..heartbeat::config() }), Vec::new());
 ///
 /// let mut search = Search::new(&run, 0, Bounds { timers: Some(1), ..Bounds::default() });

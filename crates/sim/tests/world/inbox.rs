@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Bounds, FnMonitor, Observation, Property, PropertyKind, Run, Search, SimConfig, Step, StepKind,
-    StopCondition, TypedFactory, World,
+    Bounds, Evidence, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run, Search, SimConfig,
+    Step, StepKind, StopCondition, TypedFactory, World,
 };
 
 use super::{NOTES_OVERDUE, Toy, ToyCommand, ToyNote, at, run, steps, toy_config};
@@ -21,8 +21,16 @@ fn paused_run(params: u64, actions: &[&str], until_us: u64) -> Run {
         parse_command: |_| Ok(ToyCommand::Add),
     };
     let properties = vec![
-        Property::new("speaks-first", PropertyKind::Sometimes, FnMonitor::boxed(false, timer_first)),
-        Property::new("hears-first", PropertyKind::Sometimes, FnMonitor::boxed(false, message_first)),
+        Property::new(
+            PropertyId::unchecked("speaks-first"),
+            PropertyKind::Sometimes,
+            FnMonitor::boxed(false, timer_first),
+        ),
+        Property::new(
+            PropertyId::unchecked("hears-first"),
+            PropertyKind::Sometimes,
+            FnMonitor::boxed(false, message_first),
+        ),
     ];
     let config = SimConfig { factory: Arc::new(factory), properties, ..toy_config(2, 3, 0..0) };
     let on_resume = actions.iter().map(|action| at(RESUME_US, action));
@@ -39,7 +47,7 @@ fn first_input_is(kind: StepKind, just_resumed: &mut bool, step: &Step) -> Obser
     }
     let is_first = std::mem::replace(just_resumed, step.kind == StepKind::Resume);
     if is_first && step.kind == kind {
-        Observation::Witnessed(Vec::new())
+        Observation::Witnessed(Evidence::default())
     } else {
         Observation::NotApplicable
     }

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, Bounds, Counterexample, DiskModel, FnMonitor, IncompleteReason, KeyedRandom, MonitorStatus,
-    Observation, Property, PropertyKind, Run, Search, SearchVerdict, SimConfig, Status, Step, StepKind,
-    StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World, count_symmetry_classes,
+    Action, Bounds, Counterexample, DiskModel, Evidence, FnMonitor, IncompleteReason, KeyedRandom,
+    MonitorStatus, Observation, Property, PropertyId, PropertyKind, Run, Search, SearchVerdict, SimConfig,
+    Status, Step, StepKind, StopCondition, Symmetry, SymmetryOffReason, TypedFactory, World,
+    count_symmetry_classes,
 };
 
 use super::{IGNORES_HIGHER_IDS, READS_CLOCK, Toy, ToyCommand, ToyMessage, at, toy_config};
@@ -18,12 +19,16 @@ const N3: NodeId = NodeId::server(3);
 type ObserveFn = fn(&mut bool, &World, &Step) -> Observation;
 
 fn witness_if(seen: bool) -> Observation {
-    if seen { Observation::Witnessed(Vec::new()) } else { Observation::NotApplicable }
+    if seen { Observation::Witnessed(Evidence::default()) } else { Observation::NotApplicable }
 }
 
 /// Returns a toy run with one reachability property.
 fn run_with_target(observe: ObserveFn, actions: &[(u64, &str)]) -> Run {
-    let properties = vec![Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, observe))];
+    let properties = vec![Property::new(
+        PropertyId::unchecked("seen"),
+        PropertyKind::Sometimes,
+        FnMonitor::boxed(false, observe),
+    )];
     let config = SimConfig { properties, ..toy_config(1, 3, 1_000..3_000) };
     Run::new(Arc::new(config), actions.iter().map(|&(at_us, action)| at(at_us, action)).collect())
 }
@@ -185,7 +190,11 @@ fn limited_search_is_not_exhaustive() {
 #[test]
 fn clock_read_makes_search_incomplete() {
     let never: ObserveFn = |_, _, _| Observation::NotApplicable;
-    let properties = vec![Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, never))];
+    let properties = vec![Property::new(
+        PropertyId::unchecked("seen"),
+        PropertyKind::Sometimes,
+        FnMonitor::boxed(false, never),
+    )];
     let factory = TypedFactory::<Toy> {
         params: Arc::new(READS_CLOCK),
         workload: None,
@@ -203,14 +212,18 @@ fn skips_liveness_and_reports_earlier_triggers() {
     let met: ObserveFn = |_, _, _| Observation::Held;
     let booted: ObserveFn = |_, _, step| witness_if(step.kind == StepKind::Boot);
     let properties = vec![
-        Property::new("met", PropertyKind::Eventually, FnMonitor::boxed(false, met)),
-        Property::new("booted", PropertyKind::Sometimes, FnMonitor::boxed(false, booted)),
+        Property::new(PropertyId::unchecked("met"), PropertyKind::Eventually, FnMonitor::boxed(false, met)),
+        Property::new(
+            PropertyId::unchecked("booted"),
+            PropertyKind::Sometimes,
+            FnMonitor::boxed(false, booted),
+        ),
     ];
     let config = SimConfig { properties, ..toy_config(1, 3, 0..0) };
     let run = Run::new(Arc::new(config), Vec::new());
     let search = run_search(&run, 0, small_bounds());
     let result: Vec<SearchVerdict> = search.results().into_iter().map(|result| result.verdict).collect();
-    assert_eq!(result, [SearchVerdict::NotChecked, SearchVerdict::AlreadyTriggered(Vec::new())]);
+    assert_eq!(result, [SearchVerdict::NotChecked, SearchVerdict::AlreadyTriggered(Evidence::default())]);
     assert!(search.counterexample("booted").is_none());
 }
 
@@ -258,8 +271,13 @@ fn symmetric_run(params: u64, observe: Option<ObserveFn>) -> Run {
         workload: None,
         parse_command: |_| Ok(ToyCommand::Add),
     };
-    let properties = observe
-        .map(|observe| Property::new("seen", PropertyKind::Sometimes, FnMonitor::boxed(false, observe)));
+    let properties = observe.map(|observe| {
+        Property::new(
+            PropertyId::unchecked("seen"),
+            PropertyKind::Sometimes,
+            FnMonitor::boxed(false, observe),
+        )
+    });
     let symmetry = vec![(1..=3).map(NodeId::server).collect()];
     let (properties, factory) = (properties.into_iter().collect(), Arc::new(factory));
     Run::new(Arc::new(SimConfig { properties, factory, symmetry, ..toy_config(1, 3, 0..0) }), Vec::new())

@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn violation_past_cursor_is_phrased_as_upcoming() {
-        let violated = PropertyVerdict::Violated { step: 302, at_us: 0, evidence: Evidence::new() };
+        let violated = PropertyVerdict::Violated { step: 302, at_us: 0, evidence: Evidence::default() };
         let label = |outcome: &PropertyVerdict, cursor| {
             verdict_label(outcome, PropertyKind::Always, cursor, Lang::En)
         };

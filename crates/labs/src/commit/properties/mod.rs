@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use self::transaction_tracker::{TRACKER_BYTES, TransactionEvent, TransactionHistory, TransactionTracker};
 use super::query::{blocked_totals, decision_name};
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World};
 
 /// Minimum hold time that the `long-locks` property reports.
@@ -26,49 +26,30 @@ const FAULT_GRACE_US: u64 = 2_000_000;
 pub(super) fn all(settings: &Settings, is_nonblocking: bool) -> Vec<Property> {
     let termination =
         TerminationMonitor { timeout_us: decision_timeout_us(settings), ..TerminationMonitor::default() };
+    let always = |id, monitor| Property::new(id, PropertyKind::Always, monitor);
     let mut with_tracker = vec![
-        Property::new(
-            "ac1",
-            PropertyKind::Always,
-            TypedMonitor::serializable(TransactionTracker::default(), agreement),
-        ),
-        Property::new(
-            "ac2",
-            PropertyKind::Always,
-            TypedMonitor::serializable(TransactionTracker::default(), no_reversal),
-        ),
-        Property::new(
-            "ac3",
-            PropertyKind::Always,
-            TypedMonitor::serializable(TransactionTracker::default(), all_voted_yes),
-        ),
-        Property::new(
-            "ac4",
-            PropertyKind::Always,
+        always(property::AC1, TypedMonitor::serializable(TransactionTracker::default(), agreement)),
+        always(property::AC2, TypedMonitor::serializable(TransactionTracker::default(), no_reversal)),
+        always(property::AC3, TypedMonitor::serializable(TransactionTracker::default(), all_voted_yes)),
+        always(
+            property::AC4,
             TypedMonitor::serializable(FaultFreeCommitMonitor::default(), commits_without_faults),
         ),
-        Property::new(
-            "money-conserved",
-            PropertyKind::Always,
+        always(
+            property::MONEY_CONSERVED,
             TypedMonitor::serializable(MoneyConservation::default(), money_conserved),
         ),
-        Property::eventually_on_request("ac5", TypedMonitor::boxed(termination, everyone_decides)),
+        property::AC5.eventually_on_request(termination, everyone_decides),
     ];
     if is_nonblocking {
         let state =
             NonBlockingMonitor { bound_us: termination_bound_us(settings), ..NonBlockingMonitor::default() };
-        with_tracker.insert(
-            5,
-            Property::new("nonblocking", PropertyKind::Always, TypedMonitor::boxed(state, nonblocking)),
-        );
+        with_tracker.insert(5, property::NONBLOCKING.always(state, nonblocking));
     }
+    let sometimes = |id, monitor| Property::new(id, PropertyKind::Sometimes, monitor);
     let examples = [
-        Property::new("blocked", PropertyKind::Sometimes, TypedMonitor::serializable((), blocked)),
-        Property::new(
-            "long-locks",
-            PropertyKind::Sometimes,
-            TypedMonitor::serializable(LockHolders::new(), long_locks),
-        ),
+        sometimes(property::BLOCKED, TypedMonitor::serializable((), blocked)),
+        sometimes(property::LONG_LOCKS, TypedMonitor::serializable(LockHolders::new(), long_locks)),
     ];
     with_tracker
         .into_iter()
@@ -102,7 +83,7 @@ fn decision_timeout_us(settings: &Settings) -> u64 {
 // AC1 to AC3
 
 fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |history: &TransactionHistory, event: TransactionEvent| {
+    let check = |transaction, history: &TransactionHistory, event: TransactionEvent| {
         let TransactionEvent::Decided(node, decision) = event else { return Observation::NotApplicable };
         let mut others = history.decided.iter().filter(|(other, _)| **other != node).peekable();
         if others.peek().is_none() {
@@ -110,38 +91,43 @@ fn agreement(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>)
         }
         match others.find(|(_, opposite)| **opposite != decision) {
             None => Observation::Held,
-            Some((other, opposite)) => Observation::Violated(vec![
-                ("node", node.to_string()),
-                ("decision", decision_label(decision)),
-                ("other", other.to_string()),
-                ("opposite", decision_label(*opposite)),
-            ]),
+            Some((other, opposite)) => Observation::violated(evidence::Ac1 {
+                transaction: &transaction,
+                node: &node,
+                decision: &decision_label(decision),
+                other: &other,
+                opposite: &decision_label(*opposite),
+            }),
         }
     };
     check_events(tracker, world, step, check)
 }
 
 fn no_reversal(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |_: &TransactionHistory, event: TransactionEvent| match event {
+    let check = |transaction, _: &TransactionHistory, event: TransactionEvent| match event {
         TransactionEvent::Decided(..) => Observation::Held,
-        TransactionEvent::Reversed(node, decision) => {
-            Observation::Violated(vec![("node", node.to_string()), ("decision", decision_label(decision))])
-        }
+        TransactionEvent::Reversed(node, decision) => Observation::violated(evidence::Ac2 {
+            transaction: &transaction,
+            node: &node,
+            decision: &decision_label(decision),
+        }),
         TransactionEvent::Began | TransactionEvent::VotedYes(_) => Observation::NotApplicable,
     };
     check_events(tracker, world, step, check)
 }
 
 fn all_voted_yes(tracker: &mut TransactionTracker, world: World<'_>, step: Step<'_>) -> Observation {
-    let check = |history: &TransactionHistory, event: TransactionEvent| {
+    let check = |transaction, history: &TransactionHistory, event: TransactionEvent| {
         let TransactionEvent::Decided(node, Decision::Commit) = event else {
             return Observation::NotApplicable;
         };
         match history.missing_yes() {
             None => Observation::Held,
-            Some(missing) => {
-                Observation::Violated(vec![("node", node.to_string()), ("missing", missing.to_string())])
-            }
+            Some(missing) => Observation::violated(evidence::Ac3 {
+                transaction: &transaction,
+                node: &node,
+                missing: &missing,
+            }),
         }
     };
     check_events(tracker, world, step, check)
@@ -152,22 +138,14 @@ fn check_events(
     tracker: &mut TransactionTracker,
     world: World<'_>,
     step: Step<'_>,
-    check: impl Fn(&TransactionHistory, TransactionEvent) -> Observation,
+    check: impl Fn(TransactionId, &TransactionHistory, TransactionEvent) -> Observation,
 ) -> Observation {
     let mut worst = Observation::NotApplicable;
     for (transaction, event) in tracker.observe(world, step) {
         let Some(history) = tracker.history(transaction) else { continue };
-        worst = worst.combine(with_transaction(transaction, check(history, event)));
+        worst = worst.combine(check(transaction, history, event));
     }
     worst
-}
-
-/// Prepends the transaction ID to an observation's evidence.
-fn with_transaction(transaction: TransactionId, mut observation: Observation) -> Observation {
-    if let Observation::Violated(evidence) | Observation::Witnessed(evidence) = &mut observation {
-        evidence.insert(0, ("transaction", transaction.to_string()));
-    }
-    observation
 }
 
 fn decision_label(decision: Decision) -> String {
@@ -202,19 +180,25 @@ fn commits_without_faults(
         } else if !state.exempt.contains(&transaction)
             && let Some(history) = state.tracker.history(transaction)
         {
-            worst = worst.combine(with_transaction(transaction, check_fault_free(history, event)));
+            worst = worst.combine(check_fault_free(transaction, history, event));
         }
     }
     worst
 }
 
-fn check_fault_free(history: &TransactionHistory, event: TransactionEvent) -> Observation {
+fn check_fault_free(
+    transaction: TransactionId,
+    history: &TransactionHistory,
+    event: TransactionEvent,
+) -> Observation {
     if !history.all_voted_yes() {
         return Observation::NotApplicable;
     }
     let abort = history.decided.iter().find(|(_, decision)| **decision == Decision::Abort);
     match (abort, event) {
-        (Some((node, _)), _) => Observation::Violated(vec![("node", node.to_string())]),
+        (Some((node, _)), _) => {
+            Observation::violated(evidence::Ac4 { transaction: &transaction, node: &node })
+        }
         (None, TransactionEvent::Decided(..)) => Observation::Held,
         _ => Observation::NotApplicable,
     }
@@ -309,9 +293,10 @@ fn money_conserved(money: &mut MoneyConservation, world: World<'_>, step: Step<'
     let partial_change: i128 = money.partial_changes.values().sum();
     match money.changes.values().sum::<i128>() - partial_change {
         0 => Observation::Held,
-        change => {
-            with_transaction(transaction, Observation::Violated(vec![("change", format!("{change:+}"))]))
-        }
+        change => Observation::violated(evidence::MoneyConserved {
+            transaction: &transaction,
+            change: &format!("{change:+}"),
+        }),
     }
 }
 
@@ -403,8 +388,11 @@ fn nonblocking(state: &mut NonBlockingMonitor, world: World<'_>, step: Step<'_>)
     match late {
         Some((&(transaction, node), since_us)) => {
             let waited_ms = (step.at_us - since_us) / 1000;
-            let evidence = vec![("node", node.to_string()), ("waited_ms", waited_ms.to_string())];
-            with_transaction(transaction, Observation::Violated(evidence))
+            Observation::violated(evidence::Nonblocking {
+                transaction: &transaction,
+                node: &node,
+                waited_ms: &waited_ms,
+            })
         }
         None if has_decided => Observation::Held,
         None => Observation::NotApplicable,
@@ -429,10 +417,14 @@ fn blocked((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
                 return worst; // The decision arrived while the note waited for a disk write.
             }
             let (count, total_locks) = blocked_totals(world);
-            let counts = [("locks", locks), ("count", count), ("all", total_locks)];
-            let mut evidence = vec![("node", id.to_string())];
-            evidence.extend(counts.map(|(name, count)| (name, count.to_string())));
-            worst.combine(with_transaction(transaction, Observation::Witnessed(evidence)))
+            let example = Observation::witnessed(evidence::Blocked {
+                node: &id,
+                transaction: &transaction,
+                locks: &locks,
+                count: &count,
+                all: &total_locks,
+            });
+            worst.combine(example)
         }
         Note::VotedYes { .. } => worst.combine(Observation::Held),
         _ => worst,
@@ -475,6 +467,9 @@ fn check_hold_time(transaction: TransactionId, node: NodeId, held_us: u64) -> Ob
     if held_us < LONG_LOCK_US {
         return Observation::Held;
     }
-    let evidence = vec![("node", node.to_string()), ("held_ms", (held_us / 1000).to_string())];
-    with_transaction(transaction, Observation::Witnessed(evidence))
+    Observation::witnessed(evidence::LongLocks {
+        transaction: &transaction,
+        node: &node,
+        held_ms: &(held_us / 1000),
+    })
 }

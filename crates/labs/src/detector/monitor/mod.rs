@@ -16,27 +16,25 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 use self::assumptions::ASSUMPTIONS;
 use self::model::MonitorModel;
 use self::strings::{setting, variant};
+use super::strings::property;
 
 type World<'a> = TypedWorld<'a, MonitoringNode>;
 type Node<'a> = TypedNode<'a, MonitoringNode>;
 type Step<'a> = TypedStep<'a, MonitoringNode>;
 
-const ON_CALL_KNOWS: &str = "on-call-knows";
-const ROOT_CAUSE: &str = "root-cause";
-
 const DEAD_DATABASE_RUN: &str = "detector:locate-by-count;r1;s1;@1000000crash.n6";
 
 pub(super) static SCRAPE: VariantRow<MonitorModel> =
-    variant::SCRAPE.correct(ASSUMPTIONS, &[ON_CALL_KNOWS]).row(MonitorModel);
+    variant::SCRAPE.correct(ASSUMPTIONS, &[property::ON_CALL_KNOWS]).row(MonitorModel);
 pub(super) static BY_TRACE: VariantRow<MonitorModel> = variant::LOCATE_BY_TRACE
-    .correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE])
+    .correct(ASSUMPTIONS, &[property::ON_CALL_KNOWS, property::ROOT_CAUSE])
     .row(MonitorModel)
     .preset(&[setting::LOCATE.preset(Localization::Trace)]);
 pub(super) static BY_SUSPICION: VariantRow<MonitorModel> = variant::SUSPICION
-    .correct(ASSUMPTIONS, &[ON_CALL_KNOWS, ROOT_CAUSE])
+    .correct(ASSUMPTIONS, &[property::ON_CALL_KNOWS, property::ROOT_CAUSE])
     .row(MonitorModel)
     .preset(&[setting::LOCATE.preset(Localization::Suspicion)]);
 pub(super) static BY_COUNT: VariantRow<MonitorModel> = variant::LOCATE_BY_COUNT
-    .naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[ROOT_CAUSE])
+    .naive(DEAD_DATABASE_RUN, ASSUMPTIONS, &[property::ROOT_CAUSE])
     .row(MonitorModel)
     .preset(&[setting::LOCATE.preset(Localization::Trace), without![Rule::TraceCalls]]);

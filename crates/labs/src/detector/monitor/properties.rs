@@ -3,11 +3,12 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::detector::monitor::{AlertKind, Localization, Message, MonitoringNode, Note};
-use faultscope_sim::{ActiveFault, Observation, Property, PropertyKind, Status, TypedMonitor};
+use faultscope_sim::{ActiveFault, Observation, Property, Status};
 
 use super::super::properties::LastFault;
 use super::strings::setting;
 use super::{Node, Step, World};
+use crate::detector::strings::{evidence, property};
 
 /// Returns all properties of the monitoring variants.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
@@ -27,24 +28,12 @@ pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let blame_deadline_us =
         2 * detection_us + 8 * settings.read(setting::REQUEST_US) + 4 * settings.read(setting::CALL_US);
     let mut properties = vec![
-        Property::new(
-            "on-call-knows",
-            PropertyKind::Always,
-            TypedMonitor::boxed((page_deadline_us, LastFault::default()), on_call_knows),
-        ),
-        Property::new("false-all-clear", PropertyKind::Sometimes, TypedMonitor::boxed((), false_all_clear)),
-        Property::new(
-            "three-alarms",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed(Vec::new(), all_alert_kinds),
-        ),
+        property::ON_CALL_KNOWS.always((page_deadline_us, LastFault::default()), on_call_knows),
+        property::FALSE_ALL_CLEAR.sometimes((), false_all_clear),
+        property::THREE_ALARMS.sometimes(Vec::new(), all_alert_kinds),
     ];
     if settings.read(setting::LOCATE) != Localization::None {
-        properties.push(Property::new(
-            "root-cause",
-            PropertyKind::Always,
-            TypedMonitor::boxed((blame_deadline_us, LastFault::default()), root_cause),
-        ));
+        properties.push(property::ROOT_CAUSE.always((blame_deadline_us, LastFault::default()), root_cause));
     }
     properties
 }
@@ -81,7 +70,7 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
         return Observation::Held;
     }
     let ms = (world.now_us() - dead.since_us) / 1_000;
-    Observation::Violated(vec![("service", dead.id.to_string()), ("ms", ms.to_string())])
+    Observation::violated(evidence::OnCallKnows { service: &dead.id, ms: &ms })
 }
 
 /// Returns the services that are down or slower than their callers' timeout.
@@ -111,7 +100,7 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
             if *service == culprit {
                 return Observation::Held;
             }
-            Observation::Violated(vec![("culprit", culprit.to_string()), ("service", service.to_string())])
+            Observation::violated(evidence::RootCause { culprit: &culprit, service: &service })
         }
         _ => Observation::NotApplicable,
     }
@@ -128,7 +117,7 @@ fn false_all_clear((): &mut (), world: World<'_>, step: Step<'_>) -> Observation
     let mut resolved =
         on_call.firing.iter().filter(|alert| alert.0 == AlertKind::Down && !paged.contains(alert));
     resolved.find(|(_, id)| is_dead(*id)).map_or(Observation::NotApplicable, |(_, id)| {
-        Observation::Witnessed(vec![("service", id.to_string())])
+        Observation::witnessed(evidence::FalseAllClear { service: &id })
     })
 }
 
@@ -140,7 +129,7 @@ fn all_alert_kinds(kinds: &mut Vec<AlertKind>, _: World<'_>, step: Step<'_>) -> 
         {
             kinds.push(cause);
             if kinds.len() == 3 {
-                return Observation::Witnessed(Vec::new());
+                return Observation::witnessed(evidence::ThreeAlarms);
             }
         }
     }

@@ -11,6 +11,7 @@ use faultscope_sim::Status;
 use super::evidence::PeerEvidence;
 use super::history::{MAX_LANE_MEMBERS, OBSERVER, Observations};
 use super::{host_fault, list_or_count};
+use crate::detector::strings::property;
 use crate::detector::{Node, World, query, strings};
 
 /// The height of a box's header and of its bottom padding, in pixels.
@@ -181,7 +182,6 @@ fn draw_lane_title(
 
 /// Returns a label for the error, if the observer's view of a peer differs from the peer's actual state.
 fn detection_error(diagram: &Diagram<'_>, node: Node<'_>, view: &Peer) -> Option<(LocalizedText, Tint)> {
-    let is_violated = |property| diagram.violation(property).is_some();
     let alive = node.machine().filter(|member| !member.hangs);
     if view.status != PeerStatus::Trusted {
         // A member that has restarted since then was rightly suspected.
@@ -189,13 +189,14 @@ fn detection_error(diagram: &Diagram<'_>, node: Node<'_>, view: &Peer) -> Option
         return is_wrong.then_some((strings::FALSE_POSITIVE, Tint::Danger));
     }
     match alive {
-        _ if is_violated("flapping-seen") && view.checks.count_ones() >= 5 => {
+        _ if diagram.is_violated(property::FLAPPING_SEEN) && view.checks.count_ones() >= 5 => {
             Some((strings::FLAPPING_MISSED, Tint::Danger))
         }
-        Some(member) => (is_violated("restart-noticed") && view.generation < member.generation)
+        Some(member) => (diagram.is_violated(property::RESTART_NOTICED)
+            && view.generation < member.generation)
             .then_some((strings::RESTART_MISSED, Tint::Danger)),
         None if node.status == Status::Absent => None,
-        None if is_violated("completeness") => Some((strings::FAILURE_MISSED, Tint::Danger)),
+        None if diagram.is_violated(property::COMPLETENESS) => Some((strings::FAILURE_MISSED, Tint::Danger)),
         None => Some((strings::NOT_DETECTED_YET, Tint::Warn)),
     }
 }

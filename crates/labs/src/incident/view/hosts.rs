@@ -9,6 +9,7 @@ use faultscope_sim::Status;
 use super::appearance::role;
 use super::history::IncidentHistory;
 use super::{TRAFFIC, linger_us};
+use crate::incident::strings::evidence;
 use crate::incident::{Node, World, query, strings};
 
 /// Draws the machines as rows if `rect` is wide enough for three hosts, and otherwise as columns.
@@ -121,19 +122,16 @@ fn diagnosis(
     is_compact: bool,
 ) -> Option<(String, Tint)> {
     let (lang, id) = (diagram.lang(), node.id.to_string());
-    let names_host = |property| {
-        let (_, evidence) = diagram.violation(property)?;
-        evidence.iter().any(|(key, value)| *key == "host" && *value == id).then_some(())
-    };
-    if node.status == Status::Down && names_host("no-last-one").is_some() {
+    let names_host = |key| diagram.evidence(key) == Some(&id);
+    if node.status == Status::Down && names_host(evidence::no_last_one::HOST) {
         return Some((strings::ONLY_REPLICA.get(lang).to_owned(), Tint::Danger));
     }
     let monitor = query::monitor(world)?;
     if monitor.incident.is_open() && monitor.incident.host == Some(node.id) {
-        let verdict = match names_host("right-one") {
-            Some(()) if is_compact => strings::BLAMED,
-            Some(()) => strings::WRONGLY_BLAMED,
-            None => strings::ROOT_CAUSE,
+        let verdict = match names_host(evidence::right_one::HOST) {
+            true if is_compact => strings::BLAMED,
+            true => strings::WRONGLY_BLAMED,
+            false => strings::ROOT_CAUSE,
         };
         return Some((verdict.get(lang).to_owned(), Tint::Danger));
     }

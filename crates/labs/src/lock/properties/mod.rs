@@ -4,17 +4,16 @@ mod grant_tracker;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::schema::Settings;
-use faultscope_protocol::lock::{LockAttemptId, Message, Note, Phase, Stable, Variant};
-use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_protocol::lock::{LockAttemptId, Message, Note, Phase, Rule, Stable, Variant};
+use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use self::grant_tracker::{GrantTracker, LockEvent};
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World, query};
 
 /// Returns the properties that apply to a lock implementation.
 pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
-    let counter =
-        Property::new("no-lost-increment", PropertyKind::Always, TypedMonitor::boxed((), no_lost_increment));
+    let counter = property::NO_LOST_INCREMENT.always((), no_lost_increment);
     if protocol == Variant::None {
         return vec![counter];
     }
@@ -24,48 +23,24 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
         since_us: None,
     };
     let mut properties = vec![
-        Property::new(
-            "service-exclusive",
-            PropertyKind::Always,
-            TypedMonitor::boxed(GrantTracker::default(), service_exclusive),
-        ),
+        property::SERVICE_EXCLUSIVE.always(GrantTracker::default(), service_exclusive),
         counter,
-        Property::new(
-            "no-stale-write",
-            PropertyKind::Always,
-            TypedMonitor::boxed(StaleWriteState::default(), no_stale_write),
-        ),
-        Property::eventually_on_request("lock-granted", TypedMonitor::boxed(waiting, lock_granted)),
-        Property::new("two-believe", PropertyKind::Sometimes, TypedMonitor::boxed((), two_claim_lock)),
+        property::NO_STALE_WRITE.always(StaleWriteState::default(), no_stale_write),
+        property::LOCK_GRANTED.eventually_on_request(waiting, lock_granted),
+        property::TWO_BELIEVE.sometimes((), two_claim_lock),
     ];
     let has_tokens = matches!(protocol, Variant::Store | Variant::Znode | Variant::Chubby);
-    if has_tokens && !settings.disabled_rules().any(|rule| rule == "fence") {
-        properties.push(Property::new(
-            "tokens-rise",
-            PropertyKind::Always,
-            TypedMonitor::boxed(TokenState::default(), tokens_increase),
-        ));
-        properties.push(Property::new(
-            "late-write-refused",
-            PropertyKind::Sometimes,
-            TypedMonitor::boxed((), late_write_refused),
-        ));
+    if has_tokens && !settings.disabled_rules().any(|rule| rule == Rule::Fence.id()) {
+        properties.push(property::TOKENS_RISE.always(TokenState::default(), tokens_increase));
+        properties.push(property::LATE_WRITE_REFUSED.sometimes((), late_write_refused));
     }
     // Polling locks make no fairness guarantee, with or without tokens.
     match protocol {
         Variant::Znode => {
-            properties.push(Property::new(
-                "fifo",
-                PropertyKind::Always,
-                TypedMonitor::boxed(GrantTracker::default(), znodes_in_order),
-            ));
+            properties.push(property::FIFO.always(GrantTracker::default(), znodes_in_order));
         }
         Variant::LocalMutex => {
-            properties.push(Property::new(
-                "fifo",
-                PropertyKind::Always,
-                TypedMonitor::boxed(MutexQueues::default(), mutexes_in_order),
-            ));
+            properties.push(property::FIFO.always(MutexQueues::default(), mutexes_in_order));
         }
         _ => {}
     }
@@ -76,7 +51,7 @@ pub(super) fn all(protocol: Variant, settings: &Settings) -> Vec<Property> {
 /// clients.
 pub(super) fn grant_timeout_us(settings: &Settings) -> u64 {
     let number = |key| settings.read_offered(key).unwrap_or(0);
-    let expires = !settings.disabled_rules().any(|rule| rule == "expiry");
+    let expires = !settings.disabled_rules().any(|rule| rule == Rule::Expiry.id());
     let lease_us = if expires { number(setting::TTL_US).saturating_mul(3) } else { 0 };
     let retries_us =
         number(setting::RETRY_US).saturating_add(settings.read(setting::BACKOFF_US).1).saturating_mul(10);
@@ -95,7 +70,10 @@ fn client_name(owner: LockAttemptId) -> String {
 fn service_exclusive(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
     Observation::most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
         LockEvent::Granted { owner, other: Some(other), .. } => {
-            Observation::Violated(vec![("first", client_name(other)), ("second", client_name(owner))])
+            Observation::violated(evidence::ServiceExclusive {
+                first: &client_name(other),
+                second: &client_name(owner),
+            })
         }
         LockEvent::Granted { .. } => Observation::Held,
         LockEvent::Served { .. } => Observation::NotApplicable,
@@ -113,11 +91,11 @@ fn no_lost_increment(_: &mut (), world: World<'_>, step: Step<'_>) -> Observatio
     if resource.counter == resource.acknowledged {
         return Observation::Held;
     }
-    Observation::Violated(vec![
-        ("node", resource.last_writer.map(client_name).unwrap_or_default()),
-        ("counter", resource.counter.to_string()),
-        ("should", resource.acknowledged.to_string()),
-    ])
+    Observation::violated(evidence::NoLostIncrement {
+        node: &resource.last_writer.map(client_name).unwrap_or_default(),
+        counter: &resource.counter,
+        should: &resource.acknowledged,
+    })
 }
 
 /// Monitor state tracking the latest grant that the resource has served.
@@ -133,9 +111,10 @@ fn no_stale_write(monitor: &mut StaleWriteState, world: World<'_>, step: Step<'_
         let LockEvent::Served { owner, is_write } = event else { return Observation::NotApplicable };
         let Some(rank) = monitor.tracker.rank(owner) else { return Observation::NotApplicable };
         match monitor.latest.filter(|&(latest, _)| latest > rank) {
-            Some((_, later)) if is_write => {
-                Observation::Violated(vec![("owner", client_name(owner)), ("later", client_name(later))])
-            }
+            Some((_, later)) if is_write => Observation::violated(evidence::NoStaleWrite {
+                owner: &client_name(owner),
+                later: &client_name(later),
+            }),
             Some(_) => Observation::NotApplicable,
             None => {
                 monitor.latest = Some((rank, owner));
@@ -190,7 +169,7 @@ fn two_claim_lock(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let mut claimants = claimants(world);
     match (claimants.next(), claimants.next()) {
         (Some(first), Some(second)) => {
-            Observation::Witnessed(vec![("first", first.to_string()), ("second", second.to_string())])
+            Observation::witnessed(evidence::TwoBelieve { first: &first, second: &second })
         }
         _ => Observation::Held,
     }
@@ -211,11 +190,11 @@ fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -
         };
         let previous = monitor.highest.replace(monitor.highest.unwrap_or(0).max(token));
         match previous.filter(|&previous| previous >= token) {
-            Some(previous) => Observation::Violated(vec![
-                ("owner", client_name(owner)),
-                ("token", token.to_string()),
-                ("before", previous.to_string()),
-            ]),
+            Some(previous) => Observation::violated(evidence::TokensRise {
+                owner: &client_name(owner),
+                token: &token,
+                before: &previous,
+            }),
             None => Observation::Held,
         }
     }))
@@ -223,11 +202,11 @@ fn tokens_increase(monitor: &mut TokenState, world: World<'_>, step: Step<'_>) -
 
 fn late_write_refused(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     Observation::most_severe(step.notes().map(|note| match note {
-        &Note::Fenced { owner, token, highest_token } => Observation::Witnessed(vec![
-            ("owner", client_name(owner)),
-            ("token", token.to_string()),
-            ("highest", highest_token.to_string()),
-        ]),
+        &Note::Fenced { owner, token, highest_token } => Observation::witnessed(evidence::LateWriteRefused {
+            owner: &client_name(owner),
+            token: &token,
+            highest: &highest_token,
+        }),
         _ => Observation::NotApplicable,
     }))
 }
@@ -266,7 +245,7 @@ impl MutexQueues {
         self.waiting.retain(|&(mutex, client, _)| (mutex, client) != (id, owner.client));
         match first.filter(|(_, client, _)| *client != owner.client) {
             Some((_, first, _)) => {
-                Observation::Violated(vec![("first", first.to_string()), ("second", client_name(owner))])
+                Observation::violated(evidence::Fifo { first: &first, second: &client_name(owner) })
             }
             None => Observation::Held,
         }
@@ -277,9 +256,10 @@ impl MutexQueues {
 fn znodes_in_order(tracker: &mut GrantTracker, world: World<'_>, step: Step<'_>) -> Observation {
     Observation::most_severe(tracker.observe(world, step).into_iter().map(|event| match event {
         LockEvent::Granted { owner, .. } => match tracker.queued_ahead_of(owner) {
-            Some(first) => {
-                Observation::Violated(vec![("first", client_name(first)), ("second", client_name(owner))])
-            }
+            Some(first) => Observation::violated(evidence::Fifo {
+                first: &client_name(first),
+                second: &client_name(owner),
+            }),
             None => Observation::Held,
         },
         LockEvent::Served { .. } => Observation::NotApplicable,

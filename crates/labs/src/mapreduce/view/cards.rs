@@ -11,6 +11,7 @@ use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Point, Rect, Style, 
 use super::tasks::{Job, TaskProgress, TaskView};
 use crate::mapreduce::properties::sequential_counts;
 use crate::mapreduce::query::{as_worker, parse_counts};
+use crate::mapreduce::strings::property;
 use crate::mapreduce::{Node, strings};
 
 const LINE_HEIGHT: f64 = 16.0;
@@ -158,7 +159,7 @@ fn replicas(job: &Job<'_>, diagram: &Diagram<'_>, split: u16) -> (Vec<NodeId>, O
         job.world.servers().filter(has_block).map(|node| (node.id, node.zone)).unzip();
     let only_rack = racks
         .first()
-        .filter(|first| racks.iter().all(|rack| rack == *first) && diagram.violation("racks").is_some());
+        .filter(|first| racks.iter().all(|rack| rack == *first) && diagram.is_violated(property::RACKS));
     (workers, only_rack.map(|rack| (rack + 1).to_string()))
 }
 

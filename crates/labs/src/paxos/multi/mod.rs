@@ -11,17 +11,24 @@ mod view;
 
 use faultscope_framework::lab::model::VariantRow;
 use faultscope_protocol::paxos::multi::MultiPaxosNode;
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::model::MultiPaxosModel;
 use self::strings::variant;
 use super::assumptions::ASSUMPTIONS;
+use super::strings::property;
 
 type World<'a> = TypedWorld<'a, MultiPaxosNode>;
 type Node<'a> = TypedNode<'a, MultiPaxosNode>;
 type Step<'a> = TypedStep<'a, MultiPaxosNode>;
 
-const GUARANTEES: &[&str] = &["agreement", "validity", "learned-is-chosen", "promise-kept", "linearizable"];
+const GUARANTEES: &[PropertyId] = &[
+    property::AGREEMENT,
+    property::VALIDITY,
+    property::LEARNED_IS_CHOSEN,
+    property::PROMISE_KEPT,
+    property::LINEARIZABLE,
+];
 
 pub(super) static MULTI_PAXOS: VariantRow<MultiPaxosModel> =
     variant::MULTI.correct(ASSUMPTIONS, GUARANTEES).row(MultiPaxosModel);

@@ -9,39 +9,23 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::paxos::{
     Acceptor, Ballot, ByInstance, Command, InstanceState, Message, Note, Paxos, Reply,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, Status, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use self::acceptance_tracker::{AcceptanceTracker, delivered_message, learned_vote, step_machine};
-use super::strings::setting;
+use super::strings::{evidence, property, setting};
 use super::{Node, Step, World};
 
 /// Returns the lab's properties.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let progress = UnfinishedAttempts { timeout_us: progress_timeout_us(settings), start_times: Vec::new() };
     vec![
-        Property::new(
-            "agreement",
-            PropertyKind::Always,
-            TypedMonitor::boxed(AcceptanceTracker::default(), agreement),
-        ),
-        Property::new(
-            "validity",
-            PropertyKind::Always,
-            TypedMonitor::boxed(ValidityState::default(), validity),
-        ),
-        Property::new(
-            "learned-is-chosen",
-            PropertyKind::Always,
-            TypedMonitor::boxed(AcceptanceTracker::default(), learned_is_chosen),
-        ),
-        Property::new(
-            "promise-kept",
-            PropertyKind::Always,
-            TypedMonitor::boxed(HighestPromises::default(), promise_kept),
-        ),
-        Property::eventually_on_request("value-learned", TypedMonitor::boxed(progress, value_learned)),
-        Property::new("duel", PropertyKind::Sometimes, TypedMonitor::boxed(Preemptions::default(), duel)),
-        Property::new("value-survives", PropertyKind::Sometimes, TypedMonitor::boxed((), value_survives)),
+        property::AGREEMENT.always(AcceptanceTracker::default(), agreement),
+        property::VALIDITY.always(ValidityState::default(), validity),
+        property::LEARNED_IS_CHOSEN.always(AcceptanceTracker::default(), learned_is_chosen),
+        property::PROMISE_KEPT.always(HighestPromises::default(), promise_kept),
+        property::VALUE_LEARNED.eventually_on_request(progress, value_learned),
+        property::DUEL.sometimes(Preemptions::default(), duel),
+        property::VALUE_SURVIVES.sometimes((), value_survives),
     ]
 }
 
@@ -55,12 +39,12 @@ pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
 fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&before| before != choice.vote.value) {
-        Some(before) => Observation::Violated(vec![
-            ("instance", choice.instance.to_string()),
-            ("first", before.to_string()),
-            ("second", choice.vote.value.to_string()),
-            ("ballot", choice.vote.ballot.to_string()),
-        ]),
+        Some(before) => Observation::violated(evidence::Agreement {
+            instance: &choice.instance,
+            first: &before,
+            second: &choice.vote.value,
+            ballot: &choice.vote.ballot,
+        }),
         None => Observation::Held,
     }
 }
@@ -81,10 +65,7 @@ pub(super) fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'
     if state.proposed.contains(&(choice.instance, choice.vote.value)) {
         return Observation::Held;
     }
-    Observation::Violated(vec![
-        ("instance", choice.instance.to_string()),
-        ("value", choice.vote.value.to_string()),
-    ])
+    Observation::violated(evidence::Validity { instance: &choice.instance, value: &choice.vote.value })
 }
 
 /// Checks that only chosen values are learned or returned to clients.
@@ -94,11 +75,7 @@ fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: St
     if tracker.chosen(instance) == Some(value) {
         return Observation::Held;
     }
-    Observation::Violated(vec![
-        ("node", node.to_string()),
-        ("instance", instance.to_string()),
-        ("value", value.to_string()),
-    ])
+    Observation::violated(evidence::LearnedIsChosen { node: &node, instance: &instance, value: &value })
 }
 
 /// Returns the node, instance and value learned or returned in `step`.
@@ -159,12 +136,12 @@ fn check_new_acceptance(
         return Observation::NotApplicable;
     }
     match state.promised.get(&(id, instance)).filter(|promised| **promised > ballot) {
-        Some(promised) => Observation::Violated(vec![
-            ("node", id.to_string()),
-            ("instance", instance.to_string()),
-            ("ballot", ballot.to_string()),
-            ("promised", promised.to_string()),
-        ]),
+        Some(promised) => Observation::violated(evidence::PromiseKept {
+            node: &id,
+            instance: &instance,
+            ballot: &ballot,
+            promised: &promised,
+        }),
         None => Observation::Held,
     }
 }
@@ -221,11 +198,11 @@ fn duel(preemptions: &mut Preemptions, _: World<'_>, step: Step<'_>) -> Observat
     if !preemptions.contains(&(instance, preemptor, id)) {
         return Observation::NotApplicable;
     }
-    Observation::Witnessed(vec![
-        ("first", id.min(preemptor).to_string()),
-        ("second", id.max(preemptor).to_string()),
-        ("instance", instance.to_string()),
-    ])
+    Observation::witnessed(evidence::Duel {
+        first: &id.min(preemptor),
+        second: &id.max(preemptor),
+        instance: &instance,
+    })
 }
 
 /// Detects when a proposer adopts another proposer's value.
@@ -240,10 +217,10 @@ fn value_survives(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     let (Some(id), Some((instance, vote))) = (step.node, adopted.next()) else {
         return Observation::NotApplicable;
     };
-    Observation::Witnessed(vec![
-        ("node", id.to_string()),
-        ("value", vote.value.to_string()),
-        ("other", vote.ballot.proposer.to_string()),
-        ("instance", instance.to_string()),
-    ])
+    Observation::witnessed(evidence::ValueSurvives {
+        node: &id,
+        value: &vote.value,
+        other: &vote.ballot.proposer,
+        instance: &instance,
+    })
 }

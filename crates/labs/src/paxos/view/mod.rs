@@ -25,7 +25,7 @@ use self::history::PaxosHistory;
 use super::model::{MAX_INSTANCE, MAX_PROPOSERS, PaxosModel};
 use super::properties::acceptance_tracker::learned_vote;
 use super::query::durable_slots;
-use super::strings::{self, command};
+use super::strings::{self, command, property};
 use super::{Node, World};
 
 struct PaxosDiagramSource<'a> {
@@ -76,7 +76,8 @@ impl LabView for PaxosModel {
     }
 
     fn draw(&self, world: World<'_>, history: &PaxosHistory, diagram: &mut Diagram<'_>) {
-        let is_violated = diagram.violation("agreement").or(diagram.violation("learned-is-chosen")).is_some();
+        let is_violated =
+            diagram.is_violated(property::AGREEMENT) || diagram.is_violated(property::LEARNED_IS_CHOSEN);
         diagram::draw(
             &world,
             &PaxosDiagramSource { world, history, lang: diagram.lang(), is_violated },

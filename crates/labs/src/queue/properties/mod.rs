@@ -9,91 +9,52 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::{
     Message, Note, Queue, RecordId, Reply, Stable, TopicPartition, TransactionState,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_sim::{Observation, Property, StepKind};
 
 use self::record_tracker::{LastStableOffsetCursor, RequiredRecords, acknowledged};
-use super::strings::{self, setting};
+use super::strings::{self, evidence, property, setting};
 use super::{Node, Step, World, query};
 
 /// Returns the properties that apply under these settings.
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
     let has_transactions = settings.read(setting::TRANSACTIONS);
     let mut all = vec![
-        Property::new(
-            "committed-kept",
-            PropertyKind::Always,
-            TypedMonitor::boxed(RequiredRecords::default(), committed_kept),
-        ),
-        Property::new(
-            "in-order",
-            PropertyKind::Always,
-            TypedMonitor::boxed(OrderMonitor::default(), in_order),
-        ),
-        Property::new(
-            "no-duplicate",
-            PropertyKind::Always,
-            TypedMonitor::boxed(OrderMonitor::default(), no_duplicate),
-        ),
+        property::COMMITTED_KEPT.always(RequiredRecords::default(), committed_kept),
+        property::IN_ORDER.always(OrderMonitor::default(), in_order),
+        property::NO_DUPLICATE.always(OrderMonitor::default(), no_duplicate),
     ];
     if !has_transactions {
         // Within a transaction an acknowledged record may still be aborted.
-        all.push(Property::new(
-            "no-gap",
-            PropertyKind::Always,
-            TypedMonitor::boxed(GapMonitor::default(), no_gap),
-        ));
+        all.push(property::NO_GAP.always(GapMonitor::default(), no_gap));
     }
     if settings.read(setting::CONSUMERS) > 0 {
         all.extend([
-            Property::new("one-owner", PropertyKind::Always, TypedMonitor::boxed((), one_owner)),
-            Property::new(
-                "none-skipped",
-                PropertyKind::Always,
-                TypedMonitor::boxed(SkipMonitor::default(), none_skipped),
-            ),
-            Property::eventually_on_request(
-                "group-advances",
-                TypedMonitor::boxed(ProgressMonitor::default(), group_advances),
-            ),
-            Property::new(
-                "processed-twice",
-                PropertyKind::Sometimes,
-                TypedMonitor::boxed(PersistentSet::default(), processed_twice),
-            ),
+            property::ONE_OWNER.always((), one_owner),
+            property::NONE_SKIPPED.always(SkipMonitor::default(), none_skipped),
+            property::GROUP_ADVANCES.eventually_on_request(ProgressMonitor::default(), group_advances),
+            property::PROCESSED_TWICE.sometimes(PersistentSet::default(), processed_twice),
         ]);
     }
     if has_transactions {
         all.extend([
-            Property::new(
-                "atomic",
-                PropertyKind::Always,
-                TypedMonitor::boxed(AtomicityMonitor::default(), atomic),
-            ),
-            Property::new(
-                "no-hanging-transaction",
-                PropertyKind::Always,
-                TypedMonitor::boxed((), no_hanging_transaction),
-            ),
+            property::ATOMIC.always(AtomicityMonitor::default(), atomic),
+            property::NO_HANGING_TRANSACTION.always((), no_hanging_transaction),
         ]);
         if settings.read(setting::CONSUMERS) > 0 {
-            all.push(Property::new(
-                "aborted-unread",
-                PropertyKind::Always,
-                TypedMonitor::boxed(Vec::new(), aborted_unread),
-            ));
+            all.push(property::ABORTED_UNREAD.always(Vec::new(), aborted_unread));
         }
     }
-    all.push(Property::new("one-in-sync", PropertyKind::Sometimes, TypedMonitor::boxed((), one_in_sync)));
+    all.push(property::ONE_IN_SYNC.sometimes((), one_in_sync));
     all
 }
 
 fn committed_kept(required: &mut RequiredRecords, world: World<'_>, step: Step<'_>) -> Observation {
     match required.observe(world, step) {
-        (_, Some((partition, offset, leader))) => Observation::Violated(vec![
-            ("partition", partition.to_string()),
-            ("offset", offset.to_string()),
-            ("leader", leader.to_string()),
-        ]),
+        (_, Some((partition, offset, leader))) => Observation::violated(evidence::CommittedKept {
+            partition: &partition,
+            offset: &offset,
+            leader: &leader,
+        }),
         (true, None) => Observation::Held,
         (false, None) => Observation::NotApplicable,
     }
@@ -116,11 +77,11 @@ fn in_order(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) -> Obs
         let (key, current) = ((partition, record.client, record.producer), (record.stamp, record.value));
         let is_new = monitor.seen.insert((partition, record.client, record.stamp));
         match monitor.last.get(&key).copied().filter(|last| is_new && last.0 > record.stamp) {
-            Some((_, value)) => Observation::Violated(vec![
-                ("first", strings::value_label(record.client, record.value)),
-                ("second", strings::value_label(record.client, value)),
-                ("partition", partition.to_string()),
-            ]),
+            Some((_, value)) => Observation::violated(evidence::InOrder {
+                first: &strings::value_label(record.client, record.value),
+                second: &strings::value_label(record.client, value),
+                partition: &partition,
+            }),
             None => {
                 monitor.last.insert(key, current);
                 Observation::Held
@@ -135,11 +96,11 @@ fn no_duplicate(monitor: &mut OrderMonitor, world: World<'_>, step: Step<'_>) ->
         if monitor.seen.insert((partition, record.client, record.stamp)) {
             return Observation::Held;
         }
-        Observation::Violated(vec![
-            ("record", strings::value_label(record.client, record.value)),
-            ("partition", partition.to_string()),
-            ("offset", offset.to_string()),
-        ])
+        Observation::violated(evidence::NoDuplicate {
+            record: &strings::value_label(record.client, record.value),
+            partition: &partition,
+            offset: &offset,
+        })
     }))
 }
 
@@ -158,11 +119,11 @@ fn no_gap(monitor: &mut GapMonitor, world: World<'_>, step: Step<'_>) -> Observa
         monitor.expected.remove(&key);
         monitor.seen.insert(key);
         match monitor.expected.range((partition, record.client, RecordId::default())..key).next() {
-            Some((_, missing)) => Observation::Violated(vec![
-                ("record", strings::value_label(record.client, record.value)),
-                ("missing", strings::value_label(record.client, *missing)),
-                ("partition", partition.to_string()),
-            ]),
+            Some((_, missing)) => Observation::violated(evidence::NoGap {
+                record: &strings::value_label(record.client, record.value),
+                missing: &strings::value_label(record.client, *missing),
+                partition: &partition,
+            }),
             None => Observation::Held,
         }
     }));
@@ -223,9 +184,7 @@ fn one_owner((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let mut others = members.iter().filter(|(other, _)| **other != from);
     match (others.find(|(_, other)| other.held.iter().any(claims)), message) {
-        (Some((owner, _)), _) => {
-            Observation::Violated(vec![("first", owner.to_string()), ("second", from.to_string())])
-        }
+        (Some((owner, _)), _) => Observation::violated(evidence::OneOwner { first: &owner, second: &from }),
         (None, Message::ConsumerGroupHeartbeat { .. } | Message::OffsetCommit { .. }) if is_accepted => {
             Observation::Held
         }
@@ -259,10 +218,10 @@ fn none_skipped(monitor: &mut SkipMonitor, world: World<'_>, step: Step<'_>) -> 
         let between = replica.log.iter_from(next).take_while(|(at, _)| *at < offset);
         let mut skipped = between.filter(|(at, record)| record.is_data() && !replica.is_aborted(*at, record));
         match skipped.next() {
-            Some((_, record)) => Observation::Violated(vec![
-                ("record", strings::value_label(record.client, record.value)),
-                ("partition", partition.to_string()),
-            ]),
+            Some((_, record)) => Observation::violated(evidence::NoneSkipped {
+                record: &strings::value_label(record.client, record.value),
+                partition: &partition,
+            }),
             None => Observation::Held,
         }
     }))
@@ -318,7 +277,7 @@ fn processed_twice(
 ) -> Observation {
     Observation::most_severe(step.notes().map(|note| match *note {
         Note::Processed { partition, offset, client, value } if !done.insert((partition, offset)) => {
-            Observation::Witnessed(vec![("record", strings::value_label(client, value))])
+            Observation::witnessed(evidence::ProcessedTwice { record: &strings::value_label(client, value) })
         }
         _ => Observation::NotApplicable,
     }))
@@ -345,11 +304,11 @@ fn atomic(monitor: &mut AtomicityMonitor, world: World<'_>, step: Step<'_>) -> O
         match is_committed == was_committed {
             true if partition == other => Observation::NotApplicable,
             true => Observation::Held,
-            false => Observation::Violated(vec![
-                ("client", record.client.to_string()),
-                ("read", read.to_string()),
-                ("aborted", aborted.to_string()),
-            ]),
+            false => Observation::violated(evidence::Atomic {
+                client: &record.client,
+                read: &read,
+                aborted: &aborted,
+            }),
         }
     }))
 }
@@ -371,11 +330,13 @@ fn no_hanging_transaction((): &mut (), world: World<'_>, step: Step<'_>) -> Obse
             let open = replica.producers.get(&transaction.producer).and_then(|producer| producer.open);
             match open.map(|offset| (offset, transaction.state)) {
                 None => Observation::NotApplicable,
-                Some((offset, TransactionState::Empty)) => Observation::Violated(vec![
-                    ("client", client.to_string()),
-                    ("partition", partition.to_string()),
-                    ("offset", offset.to_string()),
-                ]),
+                Some((offset, TransactionState::Empty)) => {
+                    Observation::violated(evidence::NoHangingTransaction {
+                        client: &client,
+                        partition: &partition,
+                        offset: &offset,
+                    })
+                }
                 Some(_) => Observation::Held,
             }
         })
@@ -400,7 +361,7 @@ fn aborted_unread(
         if replica.is_aborted(offset, record) {
             let record = strings::value_label(record.client, record.value);
             observation =
-                Observation::Violated(vec![("record", record), ("partition", partition.to_string())]);
+                Observation::violated(evidence::AbortedUnread { record: &record, partition: &partition });
             return false;
         }
         let is_decided = replica.last_stable_offset() > offset;
@@ -416,7 +377,7 @@ fn aborted_unread(
 fn one_in_sync((): &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     Observation::most_severe(step.notes().map(|note| match note {
         Note::IsrChanged { partition, isr, has_shrunk: true } if isr.len() == 1 => {
-            Observation::Witnessed(vec![("partition", partition.to_string()), ("leader", isr[0].to_string())])
+            Observation::witnessed(evidence::OneInSync { partition: &partition, leader: &isr[0] })
         }
         _ => Observation::NotApplicable,
     }))

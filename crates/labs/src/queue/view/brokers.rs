@@ -8,10 +8,11 @@ use faultscope_framework::lab::diagram::{
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::queue::{Log, Params, Record, RecordKind, Replica, TopicPartition};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+use faultscope_sim::EvidenceKey;
 
 use super::history::QueueHistory;
 use super::record_chip;
-use crate::queue::strings::{self, setting};
+use crate::queue::strings::{self, evidence, setting};
 use crate::queue::{World, query};
 
 /// The height of a row of labels, in pixels.
@@ -27,15 +28,19 @@ const LOW_NAME_WIDTH: f64 = 112.0;
 /// The write-back delay below which the count of unflushed records would only flicker, in microseconds.
 const MIN_SHOWN_FLUSH_US: u64 = 100_000;
 
-/// For each invariant: its id, the evidence key that identifies the offending record, and a description.
-const VIOLATIONS: [(&str, &str, LocalizedText); 7] = [
-    ("committed-kept", "offset", strings::COMMITTED_LOST),
-    ("no-duplicate", "offset", strings::DUPLICATE_AT),
-    ("no-hanging-transaction", "offset", strings::HANGING_AT),
-    ("no-gap", "missing", strings::NEVER_ARRIVED),
-    ("in-order", "first", strings::OUT_OF_ORDER),
-    ("none-skipped", "record", strings::SKIPPED),
-    ("aborted-unread", "record", strings::READ_BUT_ABORTED),
+/// For each invariant: the evidence keys of the partition and of the offending record, and a description.
+const VIOLATIONS: [(EvidenceKey, EvidenceKey, LocalizedText); 7] = [
+    (evidence::committed_kept::PARTITION, evidence::committed_kept::OFFSET, strings::COMMITTED_LOST),
+    (evidence::no_duplicate::PARTITION, evidence::no_duplicate::OFFSET, strings::DUPLICATE_AT),
+    (
+        evidence::no_hanging_transaction::PARTITION,
+        evidence::no_hanging_transaction::OFFSET,
+        strings::HANGING_AT,
+    ),
+    (evidence::no_gap::PARTITION, evidence::no_gap::MISSING, strings::NEVER_ARRIVED),
+    (evidence::in_order::PARTITION, evidence::in_order::FIRST, strings::OUT_OF_ORDER),
+    (evidence::none_skipped::PARTITION, evidence::none_skipped::RECORD, strings::SKIPPED),
+    (evidence::aborted_unread::PARTITION, evidence::aborted_unread::RECORD, strings::READ_BUT_ABORTED),
 ];
 
 /// The record that violates an invariant, by offset or by label.
@@ -142,11 +147,10 @@ fn find_violation(
         let description = describe(strings::ACKNOWLEDGED_LOST, &strings::record_label(&lost.record));
         return Some(ViolatingRecord { record: String::new(), description });
     }
-    VIOLATIONS.into_iter().find_map(|(property, key, text)| {
-        let (_, evidence) = diagram.violation(property)?;
-        let value = |key: &str| evidence.iter().find(|(known, _)| *known == key).map(|(_, value)| value);
-        let record = value(key).filter(|_| value("partition") == Some(&partition.to_string()))?;
-        Some(ViolatingRecord { record: record.clone(), description: describe(text, record) })
+    VIOLATIONS.into_iter().find_map(|(partition_key, record_key, text)| {
+        diagram.evidence(partition_key).filter(|found| *found == partition.to_string())?;
+        let record = diagram.evidence(record_key)?;
+        Some(ViolatingRecord { record: record.to_owned(), description: describe(text, record) })
     })
 }
 

@@ -16,6 +16,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 use self::assumptions::ASSUMPTIONS;
 use self::model::WorkQueueModel;
 use self::strings::{setting, variant};
+use super::strings::property;
 use super::strings::setting as shared;
 
 pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
@@ -30,29 +31,27 @@ const LOST_AFTER_AUTO_ACK: &str = "queue:auto-ack;r1;s1;publishes=0;workers=1;la
 const LOST_BEFORE_FLUSH: &str = "queue:persistent-only;r1;s1;publishes=0;latency_us=2000-2000;\
     @50000do.c1.publish.1.3;@60000crash.n1;@100000restart.n1";
 
-const CONFIRMED_KEPT: &str = "confirmed-kept";
-const WORK_DONE: &str = "work-done";
-
-pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> =
-    variant::WORK_QUEUE.correct(ASSUMPTIONS, &[CONFIRMED_KEPT, WORK_DONE]).row(WorkQueueModel {
+pub(super) static WORK_QUEUE: VariantRow<WorkQueueModel> = variant::WORK_QUEUE
+    .correct(ASSUMPTIONS, &[property::CONFIRMED_KEPT, property::WORK_DONE])
+    .row(WorkQueueModel {
         setting_constraints: &[SettingConstraint {
             description: strings::NEVER_DROPPED,
             holds: |settings| settings.read(setting::DELIVERY_LIMIT) == 0,
         }],
     });
 pub(super) static AUTO_ACK: VariantRow<WorkQueueModel> = variant::AUTO_ACK
-    .naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[WORK_DONE])
+    .naive(LOST_AFTER_AUTO_ACK, ASSUMPTIONS, &[property::WORK_DONE])
     .row(WorkQueueModel { setting_constraints: &[] })
     .preset(&[without![Rule::Acknowledge]]);
 pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = variant::CONFIRMS
-    .correct(ASSUMPTIONS, &[CONFIRMED_KEPT])
+    .correct(ASSUMPTIONS, &[property::CONFIRMED_KEPT])
     .row(WorkQueueModel {
         // A delivery limit is allowed, since this variant does not claim `work-done`.
         setting_constraints: &[],
     })
     .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), shared::WORK_US.preset(200_000)]);
 pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = variant::PERSISTENT_ONLY
-    .naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[CONFIRMED_KEPT])
+    .naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[property::CONFIRMED_KEPT])
     .row(WorkQueueModel { setting_constraints: &[] })
     .preset(&[
         setting::WORKERS.preset(1),

@@ -15,7 +15,7 @@ use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
 use super::World;
 use super::properties::all;
-use super::strings::{self, argument, command, setting};
+use super::strings::{argument, command, setting, stall};
 use crate::queue::strings::setting as shared;
 
 pub(in crate::queue) struct WorkQueueModel {
@@ -100,7 +100,7 @@ impl LabModel for WorkQueueModel {
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {
         let is_up = world.servers().next()?.status == Status::Up;
-        (!is_up).then(|| StallReason::new(strings::BROKER_DOWN, &[]))
+        (!is_up).then(|| stall::BrokerDown.reason())
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -4,33 +4,22 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{PersistentMap, PersistentSet, VecMap};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::queue::RecordId;
-use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, WorkQueueNode};
-use faultscope_sim::{Observation, Property, PropertyKind, StepKind, TypedMonitor};
+use faultscope_protocol::queue::work_queue::{BROKER, Message, Note, Rule, WorkQueueNode};
+use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::queued_messages;
 use super::strings::setting;
 use super::{Step, World};
+use crate::queue::strings::{evidence, property};
 
 pub(super) fn all(settings: &Settings) -> Vec<Property> {
-    let uses_confirms = !settings.disabled_rules().any(|rule| rule == "confirm");
+    let uses_confirms = !settings.disabled_rules().any(|rule| rule == Rule::Confirm.id());
     let stored = StoredMessages { uses_confirms, ..StoredMessages::default() };
-    let mut all = vec![Property::new(
-        "confirmed-kept",
-        PropertyKind::Always,
-        TypedMonitor::boxed(stored, confirmed_kept),
-    )];
+    let mut all = vec![property::CONFIRMED_KEPT.always(stored, confirmed_kept)];
     if settings.read(setting::WORKERS) > 0 {
         all.extend([
-            Property::new(
-                "work-done",
-                PropertyKind::Always,
-                TypedMonitor::boxed(OutstandingDeliveries::default(), work_done),
-            ),
-            Property::new(
-                "processed-twice",
-                PropertyKind::Sometimes,
-                TypedMonitor::boxed(PersistentSet::default(), processed_twice),
-            ),
+            property::WORK_DONE.always(OutstandingDeliveries::default(), work_done),
+            property::PROCESSED_TWICE.sometimes(PersistentSet::default(), processed_twice),
         ]);
     }
     all
@@ -78,7 +67,8 @@ fn confirmed_kept(monitor: &mut StoredMessages, world: World<'_>, step: Step<'_>
     let Some(items) = broker.and_then(queued_messages) else { return observation };
     let mut lost =
         monitor.pending.iter().filter(|(stamp, _)| !items.values().any(|item| item.stamp == **stamp));
-    lost.next().map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
+    lost.next()
+        .map_or(observation, |(_, value)| Observation::violated(evidence::ConfirmedKept { record: value }))
 }
 
 /// Messages that the broker has removed but that are still in flight or held by a worker.
@@ -102,7 +92,7 @@ fn work_done(monitor: &mut OutstandingDeliveries, world: World<'_>, step: Step<'
                 monitor.pending.insert(stamp, (worker, value));
             }
             Note::Dropped { stamp, value, .. } if !monitor.done.contains(&stamp) => {
-                return Observation::violated(&[("record", &value)]);
+                return Observation::violated(evidence::WorkDone { record: &value });
             }
             _ => {}
         }
@@ -117,7 +107,7 @@ fn work_done(monitor: &mut OutstandingDeliveries, world: World<'_>, step: Step<'
             monitor.pending.iter().find(is_lost).map(|(_, delivery)| delivery)
         }
     };
-    lost.map_or(observation, |(_, value)| Observation::violated(&[("record", value)]))
+    lost.map_or(observation, |(_, value)| Observation::violated(evidence::WorkDone { record: value }))
 }
 
 /// Returns whether a running worker neither holds a message nor has a delivery of it in flight, as after a
@@ -138,7 +128,7 @@ fn processed_twice(done: &mut PersistentSet<RecordId>, _: World<'_>, step: Step<
         Note::Processed { stamp, value, .. } if !done.insert(stamp) => Some(value),
         _ => None,
     });
-    duplicates
-        .next()
-        .map_or(Observation::NotApplicable, |value| Observation::witnessed(&[("record", &value)]))
+    duplicates.next().map_or(Observation::NotApplicable, |value| {
+        Observation::witnessed(evidence::ProcessedTwice { record: &value })
+    })
 }

@@ -9,7 +9,7 @@ use faultscope_scene::{Anchor, ColorToken, Rect};
 use super::history::{LatestOperation, QuorumHistory};
 use super::{epoch_label, newest_epoch, value_chip};
 use crate::quorum::World;
-use crate::quorum::strings::{self, format_items, format_value};
+use crate::quorum::strings::{self, evidence, format_items, format_value, property};
 
 /// The text and colour that present an operation's result.
 struct OperationResult {
@@ -165,12 +165,6 @@ fn outcome(diagram: &Diagram<'_>, id: NodeId, request: &LatestOperation, params:
     }
 }
 
-/// Returns a named part of the evidence that `property` was violated.
-fn evidence<'a>(diagram: &Diagram<'a>, property: &str, name: &str) -> Option<&'a str> {
-    let (_, evidence) = diagram.violation(property)?;
-    evidence.iter().find(|(key, _)| *key == name).map(|(_, value)| value.as_str())
-}
-
 /// Returns the value that a stale read should have returned.
 fn missed_value(
     diagram: &Diagram<'_>,
@@ -178,19 +172,19 @@ fn missed_value(
     request: &LatestOperation,
     result: &Records,
 ) -> Option<String> {
-    let fresh = |name| evidence(diagram, "fresh", name);
-    let latest = fresh("latest")?;
+    let latest = diagram.evidence(evidence::fresh::LATEST)?;
     if !dominates(result, &request.acknowledged) && items(result) != items(&request.acknowledged) {
         return Some(format_value(&request.acknowledged));
     }
     // With clock skew, the stale value has the higher version, so only the monitor can tell.
-    let is_reported = request.replied_us == diagram.violation("fresh").map(|(at_us, _)| at_us);
-    (is_reported && fresh("node")? == id.to_string()).then(|| latest.to_owned())
+    let is_reported = request.replied_us == diagram.violated_at_us(property::FRESH);
+    (is_reported && diagram.evidence(evidence::fresh::NODE)? == id.to_string()).then(|| latest.to_owned())
 }
 
 /// Returns whether the `no-update-lost` monitor reported this write as lost.
 fn is_lost(diagram: &Diagram<'_>, key: u8, written: &[u32]) -> bool {
-    let lost = |name| evidence(diagram, "no-update-lost", name);
-    lost("key") == Some(&key.to_string())
-        && written.iter().any(|item| lost("value") == Some(&item.to_string()))
+    diagram.evidence(evidence::no_update_lost::KEY) == Some(&key.to_string())
+        && written
+            .iter()
+            .any(|item| diagram.evidence(evidence::no_update_lost::VALUE) == Some(&item.to_string()))
 }

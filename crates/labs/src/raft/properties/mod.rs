@@ -17,6 +17,7 @@ use rpds::VectorSync;
 use serde_json::{Value as Json, json};
 
 use super::query::is_writing;
+use super::strings::{evidence, property};
 use super::{Node, Step, World};
 
 pub(super) fn all() -> Vec<Property> {
@@ -29,53 +30,53 @@ pub(super) fn all() -> Vec<Property> {
         });
     vec![
         always(
-            "election-safety",
+            property::ELECTION_SAFETY,
             TypedMonitor::with_serializer(LeadersByTerm::default(), election_safety, LeadersByTerm::to_json),
         ),
         always(
-            "one-vote-a-term",
+            property::ONE_VOTE_A_TERM,
             TypedMonitor::with_serializer(Votes::default(), one_vote_per_term, |votes| {
                 votes.to_json(|vote| json!(vote))
             }),
         ),
         always(
-            "term-monotone",
+            property::TERM_MONOTONE,
             TypedMonitor::with_serializer(ByServer::default(), term_monotone, |terms| {
                 terms.to_json(|term| json!(term))
             }),
         ),
         always(
-            "leader-append-only",
+            property::LEADER_APPEND_ONLY,
             TypedMonitor::with_serializer(LeaderLogs::default(), leader_append_only, |leader_logs| {
                 leader_logs.to_json(hash_json)
             }),
         ),
         always(
-            "log-matching",
+            property::LOG_MATCHING,
             TypedMonitor::with_serializer(LogMatchingState::default(), log_matching, |state| {
                 json!([hash_json(&state.entries), state.last_logs.to_json(hash_json)])
             }),
         ),
         always(
-            "leader-completeness",
+            property::LEADER_COMPLETENESS,
             TypedMonitor::with_serializer(CommittedEntries::default(), leader_completeness, |state| {
                 json!([hash_json(&state.ranges), state.leader_terms.to_json(hash_json)])
             }),
         ),
         always(
-            "state-machine-safety",
+            property::STATE_MACHINE_SAFETY,
             TypedMonitor::with_serializer(AppliedEntries::default(), state_machine_safety, |state| {
                 json!([hash_json(&state.entries), state.last_applied.to_json(hash_json)])
             }),
         ),
-        Property::new(
-            "leader-elected",
-            PropertyKind::Eventually,
-            TypedMonitor::boxed(LeaderLiveness::default(), leader_elected),
-        ),
+        property::LEADER_ELECTED.eventually(LeaderLiveness::default(), leader_elected),
         linearizability::property(HISTORY_ADAPTER),
-        Property::new("split-vote", PropertyKind::Sometimes, TypedMonitor::serializable((), split_vote)),
-        Property::new("two-claim-to-lead", PropertyKind::Sometimes, concurrent_leaders_monitor)
+        Property::new(
+            property::SPLIT_VOTE,
+            PropertyKind::Sometimes,
+            TypedMonitor::serializable((), split_vote),
+        ),
+        Property::new(property::TWO_CLAIM_TO_LEAD, PropertyKind::Sometimes, concurrent_leaders_monitor)
             .with_digest(|node| server_digest(node.into())),
     ]
 }
@@ -176,11 +177,11 @@ fn election_safety(leaders: &mut LeadersByTerm, world: World<'_>, step: Step<'_>
         return Observation::NotApplicable;
     };
     match leaders.by_term.get(&server.current_term) {
-        Some(&other) if other != id => Observation::Violated(vec![
-            ("first", other.to_string()),
-            ("second", id.to_string()),
-            ("term", server.current_term.to_string()),
-        ]),
+        Some(&other) if other != id => Observation::violated(evidence::ElectionSafety {
+            first: &other,
+            second: &id,
+            term: &server.current_term,
+        }),
         Some(_) => Observation::Held,
         None => {
             leaders.by_term.insert(server.current_term, id);
@@ -201,12 +202,12 @@ fn one_vote_per_term(votes: &mut Votes, world: World<'_>, step: Step<'_>) -> Obs
     let recorded = votes.get_or_default(id);
     match (*recorded, server.voted_for) {
         ((term, Some(first)), Some(second)) if term == server.current_term && first != second => {
-            Observation::Violated(vec![
-                ("node", id.to_string()),
-                ("first", first.to_string()),
-                ("second", second.to_string()),
-                ("term", term.to_string()),
-            ])
+            Observation::violated(evidence::OneVoteATerm {
+                node: &id,
+                first: &first,
+                second: &second,
+                term: &term,
+            })
         }
         (_, Some(vote)) => {
             *recorded = (server.current_term, Some(vote));
@@ -220,11 +221,11 @@ fn term_monotone(terms: &mut ByServer<u64>, world: World<'_>, step: Step<'_>) ->
     let Some((id, server)) = step_server(world, step) else { return Observation::NotApplicable };
     let recorded = terms.get_or_default(id);
     if server.current_term < *recorded {
-        return Observation::Violated(vec![
-            ("node", id.to_string()),
-            ("before", recorded.to_string()),
-            ("after", server.current_term.to_string()),
-        ]);
+        return Observation::violated(evidence::TermMonotone {
+            node: &id,
+            before: &recorded,
+            after: &server.current_term,
+        });
     }
     // A term counts only once it is durable. Until then it has not been sent, and a crash may undo it.
     if server.current_term > *recorded && world.node(id).is_some_and(|node| !is_writing(node)) {
@@ -244,10 +245,7 @@ fn leader_append_only(leader_logs: &mut LeaderLogs, world: World<'_>, step: Step
     let (term, previous) = leader_logs.get_or_default(id);
     let is_new = *term != server.current_term;
     if !is_new && !is_prefix(previous, &server.log) {
-        return Observation::Violated(vec![
-            ("node", id.to_string()),
-            ("term", server.current_term.to_string()),
-        ]);
+        return Observation::violated(evidence::LeaderAppendOnly { node: &id, term: &server.current_term });
     }
     if is_new || previous.last_index() != server.log.last_index() {
         (*term, *previous) = (server.current_term, server.log.clone());
@@ -297,11 +295,11 @@ fn log_matching(state: &mut LogMatchingState, world: World<'_>, step: Step<'_>) 
         let key = (index, entry.term);
         match state.entries.get(&key) {
             Some((known_before, known_op)) if *known_before != term_before || *known_op != entry.op => {
-                return Observation::Violated(vec![
-                    ("node", id.to_string()),
-                    ("index", index.to_string()),
-                    ("term", entry.term.to_string()),
-                ]);
+                return Observation::violated(evidence::LogMatching {
+                    node: &id,
+                    index: &index,
+                    term: &entry.term,
+                });
             }
             Some(_) => {}
             None => drop(state.entries.insert(key, (term_before, entry.op))),
@@ -365,11 +363,11 @@ fn missing_entry(state: &CommittedEntries, id: NodeId, server: &Server) -> Optio
         (range.first.max(log.snapshot_index())..=range.last)
             .find(|_| terms.next() != Some(range.term) && range.commit_term < server.current_term)
     })?;
-    Some(Observation::Violated(vec![
-        ("node", id.to_string()),
-        ("term", server.current_term.to_string()),
-        ("index", index.to_string()),
-    ]))
+    Some(Observation::violated(evidence::LeaderCompleteness {
+        node: &id,
+        term: &server.current_term,
+        index: &index,
+    }))
 }
 
 /// The entry first applied at each index, and each server's last applied index in its current incarnation.
@@ -395,7 +393,7 @@ fn state_machine_safety(state: &mut AppliedEntries, world: World<'_>, step: Step
             (None, _) => false,
         };
         if conflicts {
-            return Observation::Violated(vec![("node", id.to_string()), ("index", index.to_string())]);
+            return Observation::violated(evidence::StateMachineSafety { node: &id, index: &index });
         }
         if let (None, Some(entry)) = (recorded, server.log.get(index)) {
             state.entries.push_back_mut((entry.term, entry.op));
@@ -497,11 +495,7 @@ fn split_vote(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     if world.servers().any(|node| may_win(node.id)) {
         return Observation::NotApplicable;
     }
-    Observation::Witnessed(vec![
-        ("first", first.to_string()),
-        ("second", second.to_string()),
-        ("term", term.to_string()),
-    ])
+    Observation::witnessed(evidence::SplitVote { first: &first, second: &second, term: &term })
 }
 
 /// Returns whether `voter` has voted for `candidate` in `term`, or still can.
@@ -531,7 +525,7 @@ fn concurrent_leaders(flags: &mut LeaderFlags, world: World<'_>, step: Step<'_>)
         return Observation::NotApplicable;
     }
     other_leader(world, id).map_or(Observation::NotApplicable, |other| {
-        Observation::Witnessed(vec![("first", other.to_string()), ("second", id.to_string())])
+        Observation::witnessed(evidence::TwoClaimToLead { first: &other, second: &id })
     })
 }
 

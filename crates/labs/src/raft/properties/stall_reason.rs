@@ -6,7 +6,8 @@ use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::raft::{Command, Log, MembershipConfig, Params, Raft, Role, Server};
 use faultscope_sim::Status;
 
-use crate::raft::{Node, World, strings};
+use crate::raft::strings::stall;
+use crate::raft::{Node, World};
 
 /// Returns the cluster's reason for the stall, or `None` if the cause lies with the requester.
 pub(in crate::raft) fn diagnose(world: World<'_>) -> Option<StallReason> {
@@ -32,14 +33,13 @@ fn excluded_requester(
         |server: NodeId| world.is_partitioned(requester, server) || world.is_partitioned(server, requester);
     // If the requester is fully isolated, the problem is not specific to the leader.
     let reaches_any = world.servers().any(|node| node.id != requester && !is_partitioned(node.id));
-    let text = if is_partitioned(leader) && reaches_any {
-        strings::CANNOT_REACH_LEADER
+    if is_partitioned(leader) && reaches_any {
+        Some(stall::CannotReachLeader { node: &requester, leader: &leader }.reason())
     } else if !requester.is_client() && !server.config.voters().contains(requester) {
-        strings::NO_LONGER_A_MEMBER
+        Some(stall::NoLongerAMember { node: &requester, leader: &leader }.reason())
     } else {
-        return None;
-    };
-    Some(StallReason::new(text, &[("node", &requester), ("leader", &leader)]))
+        None
+    }
 }
 
 /// Returns the running leader with the highest term.
@@ -66,9 +66,8 @@ fn blocked_by_old_term(world: World<'_>, leader: &Server) -> Option<StallReason>
     let index = world
         .pending_commands()
         .find_map(|(op, pending)| find_command(&leader.log, pending.node, op).filter(is_blocked))?;
-    let text = strings::OLD_TERM;
     let old = leader.log.term_at(index)?;
-    Some(StallReason::new(text, &[("i", &index), ("old", &old), ("new", &leader.current_term)]))
+    Some(stall::OldTerm { i: &index, old: &old, new: &leader.current_term }.reason())
 }
 
 /// Returns the log index of a command submitted directly to the given server.
@@ -86,12 +85,12 @@ fn lost_command(world: World<'_>) -> Option<StallReason> {
         (None, Some(stable)) => lacks_command(&stable.log, pending.node, op),
         _ => true,
     };
-    let text = if world.node(pending.node)?.has_lost_disk() {
-        strings::LOST_WITH_ITS_DISK
+    let reason = if world.node(pending.node)?.has_lost_disk() {
+        stall::LostWithItsDisk { node: &pending.node }.reason()
     } else {
-        strings::IN_NO_LOG
+        stall::InNoLog.reason()
     };
-    world.servers().all(lacks).then(|| StallReason::new(text, &[("node", &pending.node)]))
+    world.servers().all(lacks).then_some(reason)
 }
 
 /// Returns whether the log certainly lacks the command. A snapshot could contain it, so this is `false` after
@@ -104,23 +103,22 @@ fn lacks_command(log: &Log, server: NodeId, op: u64) -> bool {
 fn majority_down(world: World<'_>, config: &MembershipConfig) -> Option<StallReason> {
     let voters = config.voters();
     let up = voters.iter().filter(|&server| is_up(world, server)).count();
-    let text = strings::TOO_FEW;
     let has_majority = config.is_majority(|server| is_up(world, server));
-    (!has_majority).then(|| StallReason::new(text, &[("up", &up), ("all", &voters.len())]))
+    (!has_majority).then(|| stall::TooFew { up: &up, all: &voters.len() }.reason())
 }
 
 /// Detects a leader that lacks two-way contact with a majority.
 fn isolated_leader(world: World<'_>, leader: NodeId, server: &Server) -> Option<StallReason> {
     let can_reach =
         |from: NodeId, to: NodeId| from == to || is_up(world, to) && !world.is_partitioned(from, to);
-    let text = if !server.config.is_majority(|other| can_reach(leader, other)) {
-        strings::REACHES_NO_MAJORITY
+    let reason = if !server.config.is_majority(|other| can_reach(leader, other)) {
+        stall::ReachesNoMajority { node: &leader }.reason()
     } else if !server.config.is_majority(|other| can_reach(leader, other) && can_reach(other, leader)) {
-        strings::HEARS_NO_MAJORITY
+        stall::HearsNoMajority { node: &leader }.reason()
     } else {
         return None;
     };
-    majority_down(world, &server.config).or_else(|| Some(StallReason::new(text, &[("node", &leader)])))
+    majority_down(world, &server.config).or(Some(reason))
 }
 
 /// Explains why there is no leader.
@@ -138,17 +136,15 @@ fn explain_no_leader(world: World<'_>) -> StallReason {
     if let Some(reason) = newest.and_then(|config| majority_down(world, &config)) {
         reason
     } else if is_split {
-        StallReason::new(strings::SPLIT, &[])
+        stall::Split.reason()
     } else if let Some(node) = wiped {
-        let text = strings::NO_LEADER_LOST_DISK;
-        StallReason::new(text, &[("node", &node.id)])
+        stall::NoLeaderLostDisk { node: &node.id }.reason()
     } else if let Some(reason) = timeout_too_short(world) {
         reason
     } else if params.is_some_and(Params::has_fixed_timeout) {
-        let text = strings::ONE_TIMEOUT;
-        StallReason::new(text, &[])
+        stall::OneTimeout.reason()
     } else {
-        StallReason::new(strings::NO_LEADER_NOW, &[])
+        stall::NoLeaderNow.reason()
     }
 }
 
@@ -158,8 +154,7 @@ fn timeout_too_short(world: World<'_>) -> Option<StallReason> {
     let timeout_us = params.election_timeout_us.0;
     let one_way_us = world.network().latency.range_us.end.saturating_add(world.config().disk.force_us.end);
     let round_trip_us = one_way_us.saturating_mul(2);
-    let text = strings::HASTY;
     let durations = [format_seconds(timeout_us), format_seconds(round_trip_us)];
     (timeout_us <= round_trip_us)
-        .then(|| StallReason::new(text, &[("timeout", &durations[0]), ("round", &durations[1])]))
+        .then(|| stall::Hasty { timeout: &durations[0], round: &durations[1] }.reason())
 }

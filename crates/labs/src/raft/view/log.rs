@@ -7,7 +7,7 @@ use faultscope_protocol::raft::{Entry, Log, Raft, Role};
 use faultscope_scene::{ColorToken, Rect};
 
 use super::history::{CommittedEntry, RaftHistory};
-use crate::raft::strings::{self, format_op_short};
+use crate::raft::strings::{self, format_op_short, property};
 use crate::raft::{Node, World};
 
 const MIN_CELL_WIDTH: f64 = 31.0;
@@ -44,9 +44,10 @@ impl<'a> LogLayout<'a> {
         let newest = (last_index.saturating_sub(MEASURED_ENTRIES)..=last_index)
             .filter_map(|index| longest?.get(index))
             .map(|entry| font::CAPTION.width_of(&format_op_short(&entry.op)) + 1.0);
-        let is_violated = ["leader-completeness", "state-machine-safety", "log-matching"]
-            .iter()
-            .any(|property| diagram.violation(property).is_some());
+        let is_violated =
+            [property::LEADER_COMPLETENESS, property::STATE_MACHINE_SAFETY, property::LOG_MATCHING]
+                .into_iter()
+                .any(|property| diagram.is_violated(property));
         Self { world, history, last_index, cell_width: newest.fold(MIN_CELL_WIDTH, f64::max), is_violated }
     }
 

@@ -18,6 +18,7 @@ use faultscope_framework::lab::diagram::{
     Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
@@ -29,7 +30,7 @@ use self::fields::{state, state_with};
 use self::history::{LatestCommand, RaftHistory};
 use self::log::{LogLayout, entry_chip};
 use super::model::RaftModel;
-use super::strings::{self, command, format_op_short};
+use super::strings::{self, command, format_op_short, property};
 use super::{Node, World, query};
 
 const MAX_DISC_DIAMETER: f64 = 92.0;
@@ -371,7 +372,7 @@ impl FrameInputs<'_> {
 
     /// Returns another leader in the same term as the leader `node`.
     fn other_leader_in_term(&self, diagram: &Diagram<'_>, node: Node<'_>) -> Option<&Server> {
-        diagram.violation("election-safety")?;
+        diagram.violated_at_us(property::ELECTION_SAFETY)?;
         let term = leader(node)?.current_term;
         let others = self.world.servers().filter(|other| other.id != node.id);
         others.filter_map(leader).find(|other| other.current_term == term)
@@ -496,8 +497,8 @@ fn leader(node: Node<'_>) -> Option<&Server> {
 
 /// Returns whether `request` is the read that violated linearizability.
 fn is_stale_read(diagram: &Diagram<'_>, id: NodeId, request: &LatestCommand) -> bool {
-    diagram.violation("linearizable").is_some_and(|(at_us, evidence)| {
-        let is_node = evidence.iter().any(|(key, value)| *key == "node" && *value == id.to_string());
+    diagram.violated_at_us(property::LINEARIZABLE).is_some_and(|at_us| {
+        let is_node = diagram.evidence(linearizability::NODE) == Some(&id.to_string());
         is_node && request.replied_us == Some(at_us) && matches!(request.command, Command::Read { .. })
     })
 }

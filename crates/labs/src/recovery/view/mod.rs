@@ -21,7 +21,7 @@ use faultscope_sim::Action;
 use self::history::Timelines;
 use super::model::RecoveryModel;
 use super::query::{self, phase, storage};
-use super::strings::{self, branch_letter, command, dollars};
+use super::strings::{self, branch_letter, command, dollars, evidence, property};
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
@@ -244,8 +244,9 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
 
 /// Returns whether this branch recently caused the `answers-kept` violation by undoing an acknowledged request.
 fn has_just_lost_request(diagram: &Diagram<'_>, node: Node<'_>) -> bool {
-    diagram.violation("answers-kept").is_some_and(|(at_us, evidence)| {
-        diagram.now_us() < at_us + VIOLATION_MARK_US && evidence.contains(&("node", node.id.to_string()))
+    diagram.violated_at_us(property::ANSWERS_KEPT).is_some_and(|at_us| {
+        diagram.now_us() < at_us + VIOLATION_MARK_US
+            && diagram.evidence(evidence::answers_kept::NODE) == Some(&node.id.to_string())
     })
 }
 

@@ -11,7 +11,7 @@ use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
 use crate::ring::World;
 use crate::ring::model::HOT_KEY;
 use crate::ring::query::{items_of, newest_view, read_members};
-use crate::ring::strings::setting;
+use crate::ring::strings::{evidence, setting};
 
 /// The largest number of keys that are drawn with their names.
 pub(super) const MAX_NAMED_KEYS: u32 = 16;
@@ -89,8 +89,8 @@ impl<'a> Cluster<'a> {
         if !typed.is_empty() {
             return Some((typed.to_owned(), false));
         }
-        if let Some((_, evidence)) = diagram.violation("distinct-replicas") {
-            return evidence.iter().find(|(field, _)| *field == "key").map(|(_, name)| (name.clone(), true));
+        if let Some(key) = diagram.evidence(evidence::distinct_replicas::KEY) {
+            return Some((key.to_owned(), true));
         }
         let is_hot = diagram.settings().read(setting::READS) == setting::Reads::Hot;
         let requested = self.history.requested_key.filter(|_| self.has_few_keys() && !self.is_changing());

@@ -11,7 +11,7 @@ use faultscope_scene::{ColorToken, Icon, Rect, Style};
 use super::cluster::{Cluster, ServerLoad, fill, tint};
 use super::ownership::KeyOwners;
 use crate::ring::query::has_load_bound;
-use crate::ring::strings::{self, setting};
+use crate::ring::strings::{self, property, setting};
 
 /// The height of [`draw_summary`], in pixels.
 pub(super) const SUMMARY_HEIGHT: f64 = 44.0;
@@ -90,7 +90,7 @@ fn load_bound(cluster: &Cluster<'_>) -> Option<u64> {
 }
 
 fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &ServerLoad) -> bool {
-    load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.violation("within-bound").is_some()
+    load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.is_violated(property::WITHIN_BOUND)
 }
 
 /// Draws the headline and as many remarks as fit on one line.
@@ -150,7 +150,7 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
     let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
     let needless = cluster.table.count(&|before, after| before != after && stays(before) && stays(after));
     if needless > 0 {
-        let is_violation = diagram.violation("only-what-must").is_some();
+        let is_violation = diagram.is_violated(property::ONLY_WHAT_MUST);
         let color = if is_violation { ColorToken::Danger } else { ColorToken::InkSoft };
         remarks.push((counted(strings::NEEDLESS_MOVES, needless), color));
     }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{DisabledRules, NodeId};
 
 use crate::test_cluster::{TestCluster, TestOracle, n};
 use faultscope_protocol::commit::{

@@ -24,6 +24,7 @@ use self::table::StatusTable;
 use super::model::MonitorModel;
 use super::strings::{self, alert_title, command, command_name};
 use super::{Node, World};
+use crate::detector::strings::property;
 use crate::detector::view::heal;
 
 /// The calls between services, from caller to callee.
@@ -191,7 +192,7 @@ fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram
         return;
     };
     let is_healthy = |id: &NodeId| matches!(machine(world, *id), Some(MonitoringNode::Service(service)) if !service.is_slow);
-    if let Some(id) = monitor.culprit.filter(is_healthy).filter(|_| diagram.violation("root-cause").is_some())
+    if let Some(id) = monitor.culprit.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
     {
         style.status =
             strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
@@ -222,7 +223,7 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
     let is_missed =
         !on_call.is_unwatched && [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].iter().any(is_unreported);
     if is_missed && !diagram.options.is_question_open {
-        let (status, tint) = match diagram.violation("on-call-knows") {
+        let (status, tint) = match diagram.violated_at_us(property::ON_CALL_KNOWS) {
             Some(_) => (strings::OUTAGE_MISSED, Tint::Danger),
             None => (strings::UNAWARE, Tint::Warn),
         };

@@ -10,39 +10,24 @@ use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{
     Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value, key_name,
 };
-use faultscope_sim::{Observation, Property, PropertyKind, TypedMonitor};
+use faultscope_sim::{Observation, Property};
 
 use self::acceptance_tracker::AcceptanceTracker;
 use super::strings::{format_entry, setting};
 use super::{Step, World};
 use crate::paxos::strings::setting as shared;
+use crate::paxos::strings::{evidence, property};
 
 /// Returns the variant's properties.
 pub(super) fn all() -> Vec<Property> {
     vec![
-        Property::new(
-            "agreement",
-            PropertyKind::Always,
-            TypedMonitor::boxed(AcceptanceTracker::default(), agreement),
-        ),
-        Property::new(
-            "validity",
-            PropertyKind::Always,
-            TypedMonitor::boxed(ValidityState::default(), validity),
-        ),
-        Property::new(
-            "learned-is-chosen",
-            PropertyKind::Always,
-            TypedMonitor::boxed(AcceptanceTracker::default(), learned_is_chosen),
-        ),
-        Property::new(
-            "promise-kept",
-            PropertyKind::Always,
-            TypedMonitor::boxed(HighestPromises::default(), promise_kept),
-        ),
+        property::AGREEMENT.always(AcceptanceTracker::default(), agreement),
+        property::VALIDITY.always(ValidityState::default(), validity),
+        property::LEARNED_IS_CHOSEN.always(AcceptanceTracker::default(), learned_is_chosen),
+        property::PROMISE_KEPT.always(HighestPromises::default(), promise_kept),
         linearizability::property(HISTORY_ADAPTER),
-        Property::new("two-leaders", PropertyKind::Sometimes, TypedMonitor::boxed((), two_leaders)),
-        Property::new("gap-filled", PropertyKind::Sometimes, TypedMonitor::boxed((), gap_filled)),
+        property::TWO_LEADERS.sometimes((), two_leaders),
+        property::GAP_FILLED.sometimes((), gap_filled),
     ]
 }
 
@@ -78,12 +63,12 @@ fn key_result(reply: &Reply) -> Option<KeyResult> {
 fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
     match choice.previous.filter(|&previous| previous != choice.vote.entry) {
-        Some(previous) => Observation::Violated(vec![
-            ("instance", choice.instance.to_string()),
-            ("first", format_entry(&previous)),
-            ("second", format_entry(&choice.vote.entry)),
-            ("ballot", choice.vote.ballot.to_string()),
-        ]),
+        Some(previous) => Observation::violated(evidence::Agreement {
+            instance: &choice.instance,
+            first: &format_entry(&previous),
+            second: &format_entry(&choice.vote.entry),
+            ballot: &choice.vote.ballot,
+        }),
         None => Observation::Held,
     }
 }
@@ -106,10 +91,10 @@ fn validity(state: &mut ValidityState, world: World<'_>, step: Step<'_>) -> Obse
         Entry::Command { client, op, body } if state.commands.contains(&(client, op, body)) => {
             Observation::Held
         }
-        entry => Observation::Violated(vec![
-            ("instance", choice.instance.to_string()),
-            ("value", format_entry(&entry)),
-        ]),
+        entry => Observation::violated(evidence::Validity {
+            instance: &choice.instance,
+            value: &format_entry(&entry),
+        }),
     }
 }
 
@@ -121,8 +106,11 @@ fn learned_is_chosen(tracker: &mut AcceptanceTracker, world: World<'_>, step: St
         let Note::Learned { slot, entry } = note else { continue };
         if tracker.chosen(slot) != Some(entry) {
             let node = step.node.map(|id| id.to_string()).unwrap_or_default();
-            let evidence = [("node", node), ("instance", slot.to_string()), ("value", format_entry(&entry))];
-            return Observation::Violated(evidence.to_vec());
+            return Observation::violated(evidence::LearnedIsChosen {
+                node: &node,
+                instance: &slot,
+                value: &format_entry(&entry),
+            });
         }
         observation = Observation::Held;
     }
@@ -142,12 +130,12 @@ fn promise_kept(state: &mut HighestPromises, _: World<'_>, step: Step<'_>) -> Ob
     for note in step.notes().copied() {
         let Note::Accepted { slot, ballot } = note else { continue };
         if let Some(promised) = state.promised.get(&id).filter(|promised| **promised > ballot) {
-            return Observation::Violated(vec![
-                ("node", id.to_string()),
-                ("instance", slot.to_string()),
-                ("ballot", ballot.to_string()),
-                ("promised", promised.to_string()),
-            ]);
+            return Observation::violated(evidence::PromiseKept {
+                node: &id,
+                instance: &slot,
+                ballot: &ballot,
+                promised: &promised,
+            });
         }
         observation = Observation::Held;
     }
@@ -172,7 +160,7 @@ fn two_leaders(_: &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     let leaders: Vec<NodeId> = world.servers().filter_map(|node| as_leader(node.id)).collect();
     match leaders[..] {
         [first, second, ..] => {
-            Observation::Witnessed(vec![("first", first.to_string()), ("second", second.to_string())])
+            Observation::witnessed(evidence::TwoLeaders { first: &first, second: &second })
         }
         _ => Observation::NotApplicable,
     }
@@ -186,7 +174,7 @@ fn gap_filled(_: &mut (), _: World<'_>, step: Step<'_>) -> Observation {
     });
     match (gap, step.node) {
         (Some(slot), Some(node)) => {
-            Observation::Witnessed(vec![("node", node.to_string()), ("instance", slot.to_string())])
+            Observation::witnessed(evidence::GapFilled { node: &node, instance: &slot })
         }
         _ => Observation::NotApplicable,
     }

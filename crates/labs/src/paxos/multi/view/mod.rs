@@ -20,6 +20,7 @@ use super::model::MultiPaxosModel;
 use super::query::durable_acceptor_state;
 use super::strings::{self, command, format_entry};
 use super::{Node, World};
+use crate::paxos::strings::evidence;
 use crate::paxos::view::appearance::{client_appearance, role_name};
 use crate::paxos::view::controls::{crash_acceptor, running};
 use crate::paxos::view::diagram::{
@@ -65,9 +66,8 @@ impl LabView for MultiPaxosModel {
     }
 
     fn draw(&self, world: World<'_>, history: &MultiPaxosHistory, diagram: &mut Diagram<'_>) {
-        let evidence = diagram.violation("agreement").into_iter().flat_map(|(_, evidence)| evidence);
         let violated_slot =
-            evidence.filter(|(key, _)| *key == "instance").find_map(|(_, slot)| slot.parse().ok());
+            diagram.evidence(evidence::agreement::INSTANCE).and_then(|slot| slot.parse().ok());
         diagram::draw(
             &world,
             &MultiPaxosDiagramSource { world, history, lang: diagram.lang(), violated_slot },
