@@ -43,7 +43,7 @@ pub(crate) fn cargo() -> Command {
 /// tools. All such commands select the same packages, so that they share compiled dependencies.
 pub(crate) fn cargo_native(subcommand: &str) -> Command {
     let mut command = cargo();
-    command.args([subcommand, "--workspace", "--features", "faultscope-browser-tests/browser"]);
+    command.args([subcommand, "--workspace"]);
     for package in tools::PACKAGES.into_iter().chain([PAGE_PACKAGE]) {
         command.args(["--exclude", package]);
     }

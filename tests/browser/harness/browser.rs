@@ -7,23 +7,47 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, OnceLock, PoisonError};
-use std::time::Duration;
-use std::{env, fs};
+use std::{env, fs, thread};
 
-use chromiumoxide::BrowserConfig;
 use serde_json::{Value, json};
 
-use super::connection::{Connection, new_runtime};
+use super::connection::Connection;
 
 /// The argument that makes the test executable call [`supervise`].
 pub(crate) const SUPERVISOR_ARG: &str = "--supervise-chromium";
 
-/// The time allowed for Chromium to start, generous enough for a heavily loaded machine.
-const START_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// Flags in addition to chromiumoxide's defaults, which disable background traffic and throttling.
-const FLAGS: &[&str] =
-    &["disable-gpu", "disable-quic", "disable-component-update", "no-default-browser-check"];
+const FLAGS: &[&str] = &[
+    "--headless",
+    "--remote-debugging-port=0",
+    "--enable-automation",
+    // The same results on every machine.
+    "--disable-gpu",
+    "--force-color-profile=srgb",
+    "--hide-scrollbars",
+    "--lang=en-US",
+    // No throttling of tabs that Chromium considers hidden, unresponsive or too quick to navigate.
+    "--disable-background-timer-throttling",
+    "--disable-backgrounding-occluded-windows",
+    "--disable-renderer-backgrounding",
+    "--disable-hang-monitor",
+    "--disable-ipc-flooding-protection",
+    "--disable-popup-blocking",
+    // No background work or traffic.
+    "--disable-background-networking",
+    "--disable-breakpad",
+    "--disable-component-extensions-with-background-pages",
+    "--disable-component-update",
+    "--disable-default-apps",
+    "--disable-extensions",
+    "--disable-quic",
+    "--disable-sync",
+    "--no-default-browser-check",
+    "--no-first-run",
+    // No use of the system's keyring, or of shared memory, which is small in containers.
+    "--password-store=basic",
+    "--use-mock-keychain",
+    "--disable-dev-shm-usage",
+];
 
 const DISABLED_FEATURES: &[&str] = &[
     // The address bar loads about a hundred scripts per window even when headless.
@@ -47,8 +71,8 @@ static BROWSER: OnceLock<Browser> = OnceLock::new();
 /// A running Chromium process.
 pub(crate) struct Browser {
     supervisor: Mutex<Child>,
-    /// The prefix of DevTools URLs, such as `ws://127.0.0.1:41231/devtools`.
-    base_url: String,
+    /// The loopback port of DevTools.
+    port: u16,
     connection: Mutex<Connection>,
 }
 
@@ -76,11 +100,11 @@ impl Browser {
             .expect("the supervisor should start");
         let mut url = String::new();
         BufReader::new(supervisor.stdout.take().unwrap()).read_line(&mut url).unwrap();
-        let (base_url, _) = url.split_once("/browser/").expect("Chromium should start; see the error above");
+        let (port, path) = parse_url(&url).expect("Chromium should start; see the error above");
         Self {
             supervisor: Mutex::new(supervisor),
-            base_url: base_url.to_owned(),
-            connection: Mutex::new(Connection::open(url.trim())),
+            port,
+            connection: Mutex::new(Connection::open(port, path)),
         }
     }
 
@@ -89,7 +113,7 @@ impl Browser {
         let context = self.call("Target.createBrowserContext", json!({}))["browserContextId"].take();
         let params = json!({ "url": "about:blank", "browserContextId": context, "newWindow": true });
         let target = self.call("Target.createTarget", params)["targetId"].take();
-        (Connection::open(&format!("{}/page/{}", self.base_url, target.as_str().unwrap())), context)
+        (Connection::open(self.port, &format!("/devtools/page/{}", target.as_str().unwrap())), context)
     }
 
     /// Closes a browser context's tabs and discards its storage.
@@ -107,30 +131,42 @@ pub(crate) fn supervise() {
     let program = faultscope_devserver::find_chromium().unwrap_or_else(|error| panic!("{error}"));
     let profile = env::temp_dir().join(format!("faultscope-browser-{}", std::process::id()));
     fs::create_dir_all(&profile).unwrap();
-    let mut config = BrowserConfig::builder()
-        .chrome_executable(&program)
-        .user_data_dir(&profile)
-        .new_headless_mode()
-        .launch_timeout(START_TIMEOUT)
-        .args(FLAGS.iter().copied())
-        .arg(("disable-features", DISABLED_FEATURES));
+    let mut command = Command::new(&program);
+    command.args(FLAGS).arg(format!("--disable-features={}", DISABLED_FEATURES.join(",")));
+    command.arg(format!("--user-data-dir={}", profile.display()));
     if is_owned_by_root(&profile) {
         // Chromium refuses to start its sandbox as root.
-        config = config.no_sandbox();
+        command.arg("--no-sandbox");
     }
-    let runtime = new_runtime();
-    let (mut browser, _) = runtime
-        .block_on(chromiumoxide::Browser::launch(config.build().unwrap()))
-        .unwrap_or_else(|error| panic!("{}: {error}", program.display()));
-    println!("{}", browser.websocket_address());
+    command.arg("about:blank").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+    let mut chromium = command.spawn().unwrap_or_else(|error| panic!("{}: {error}", program.display()));
+    let (mut stderr, mut log) = (BufReader::new(chromium.stderr.take().unwrap()), String::new());
+    let url = loop {
+        assert!(stderr.read_line(&mut log).unwrap() > 0, "{} exited:\n{log}", program.display());
+        if let Some((_, url)) = log.split_once("DevTools listening on ") {
+            break url.trim();
+        }
+    };
+    // Chromium would block on a full pipe.
+    thread::spawn(move || io::copy(&mut stderr, &mut io::sink()));
+    println!("{url}");
 
     io::copy(&mut io::stdin(), &mut io::sink()).unwrap();
-    Connection::open(browser.websocket_address()).close_browser();
-    runtime.block_on(browser.wait()).unwrap();
+    let (port, path) = parse_url(url).unwrap();
+    let mut connection = Connection::open(port, path);
+    connection.send("Browser.close", json!({}), None);
+    chromium.wait().unwrap();
     // Chromium's child processes may still have files open.
     if let Err(error) = fs::remove_dir_all(&profile) {
         eprintln!("warning: cannot remove {}: {error}", profile.display());
     }
+}
+
+/// Returns the port and path of a URL such as `ws://127.0.0.1:41231/devtools/browser/..`.
+fn parse_url(url: &str) -> Option<(u16, &str)> {
+    let (_, rest) = url.trim().rsplit_once(':')?;
+    let (port, path) = rest.split_at(rest.find('/')?);
+    Some((port.parse().ok()?, path))
 }
 
 #[cfg(unix)]

@@ -1,44 +1,44 @@
-//! A blocking wrapper around chromiumoxide's DevTools connection.
+//! A blocking client of the Chrome DevTools Protocol, which exchanges JSON messages over a WebSocket.
 //!
-//! The harness uses the connection rather than `chromiumoxide::Page` because it needs the events of a page,
-//! its workers and its out-of-process frames in a single ordered stream.
+//! The events of a page, its workers and its out-of-process frames arrive in a single ordered stream.
 
 use std::collections::VecDeque;
+use std::io::ErrorKind;
+use std::net::TcpStream;
 use std::time::Duration;
 
-pub(super) use chromiumoxide::types::CdpJsonEventMessage as Event;
-use chromiumoxide::types::{Error, Message};
-use futures::StreamExt;
 use serde_json::{Value, json};
-use tokio::runtime::{Builder, Runtime};
-use tokio::time::{Instant, timeout_at};
+use tungstenite::protocol::WebSocketConfig;
+use tungstenite::{Error, WebSocket};
 
-/// The time allowed for a DevTools call, generous enough for a heavily loaded machine.
-const CALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// The silence after which Chromium is taken to hang. It is far longer than any call takes on a busy machine.
+pub(super) const HANG_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Returns a runtime that runs on the calling thread.
-pub(super) fn new_runtime() -> Runtime {
-    Builder::new_current_thread().enable_all().build().unwrap()
+/// A notification from the browser.
+pub(super) struct Event {
+    pub(super) method: String,
+    pub(super) params: Value,
 }
 
 /// A connection to one DevTools target.
 pub(super) struct Connection {
-    inner: chromiumoxide::Connection<Event>,
-    runtime: Runtime,
+    socket: WebSocket<TcpStream>,
+    last_id: u64,
     /// Events that arrived while waiting for a response.
     events: VecDeque<Event>,
 }
 
 impl Connection {
-    /// Connects to a URL such as `ws://127.0.0.1:41231/devtools/page/..`.
-    pub(super) fn open(url: &str) -> Self {
-        let runtime = new_runtime();
-        let inner = runtime.block_on(chromiumoxide::Connection::connect(url));
-        Self {
-            inner: inner.unwrap_or_else(|error| panic!("{url}: {error}")),
-            runtime,
-            events: VecDeque::new(),
-        }
+    /// Connects to a target, such as `/devtools/page/..`, on a loopback port.
+    pub(super) fn open(port: u16, path: &str) -> Self {
+        let stream = TcpStream::connect(("127.0.0.1", port)).expect("Chromium should accept connections");
+        stream.set_nodelay(true).unwrap();
+        // A screenshot arrives as one frame, which may exceed the default limit.
+        let config = WebSocketConfig::default().max_frame_size(None).read_buffer_size(16 * 1024);
+        let url = format!("ws://127.0.0.1:{port}{path}");
+        let (socket, _) = tungstenite::client::client_with_config(&url, stream, Some(config))
+            .unwrap_or_else(|error| panic!("{url}: {error}"));
+        Self { socket, last_id: 0, events: VecDeque::new() }
     }
 
     /// Calls a method and returns its result. Panics on an error response.
@@ -46,37 +46,31 @@ impl Connection {
         self.try_call(method, params, None).unwrap_or_else(|error| panic!("{method}: {error}"))
     }
 
-    /// Calls a method, in an attached worker or frame if `session` is given.
+    /// Calls a method, in an attached worker or frame if `session` is given. Returns its result or error message.
     pub(super) fn try_call(
         &mut self,
         method: &str,
         params: Value,
         session: Option<&str>,
-    ) -> Result<Value, Error> {
-        let session = session.map(|session| session.to_owned().into());
-        let id = self.inner.submit_command(method.to_owned().into(), session, params).unwrap();
-        let deadline = Instant::now() + CALL_TIMEOUT;
+    ) -> Result<Value, String> {
+        self.send(method, params, session);
         loop {
-            match self
-                .receive(deadline)
-                .unwrap_or_else(|| panic!("{method}: no response within {CALL_TIMEOUT:?}"))
-            {
-                Message::Event(event) => self.events.push_back(event),
-                Message::Response(response) if response.id == id => {
-                    return response.error.map_or(Ok(response.result.unwrap_or_default()), Err);
-                }
-                // A late response to a call that timed out.
-                Message::Response(_) => {}
+            let mut message = self
+                .receive(HANG_TIMEOUT)
+                .unwrap_or_else(|| panic!("{method}: no response within {HANG_TIMEOUT:?}"));
+            if message["id"] == self.last_id {
+                return match message["error"]["message"].as_str() {
+                    Some(error) => Err(error.to_owned()),
+                    None => Ok(message["result"].take()),
+                };
             }
+            self.events.extend(into_event(message));
         }
     }
 
     /// Returns the next event, waiting up to `timeout` if none is queued.
     pub(super) fn next_event(&mut self, timeout: Duration) -> Option<Event> {
-        self.events.pop_front().or_else(|| match self.receive(Instant::now() + timeout)? {
-            Message::Event(event) => Some(event),
-            Message::Response(_) => None,
-        })
+        self.events.pop_front().or_else(|| into_event(self.receive(timeout)?))
     }
 
     /// Returns the next queued event without reading from the socket.
@@ -84,15 +78,41 @@ impl Connection {
         self.events.pop_front()
     }
 
-    /// Asks the browser to exit, and waits until it responds or disconnects.
-    pub(super) fn close_browser(mut self) {
-        self.inner.submit_command("Browser.close".into(), None, json!({})).unwrap();
-        self.runtime.block_on(self.inner.next());
+    /// Calls a method without waiting for its response.
+    pub(super) fn send(&mut self, method: &str, params: Value, session: Option<&str>) {
+        self.last_id += 1;
+        let mut message = json!({ "id": self.last_id, "method": method });
+        message["params"] = params;
+        if let Some(session) = session {
+            message["sessionId"] = session.into();
+        }
+        self.socket.send(message.to_string().into()).unwrap_or_else(|error| panic!("{method}: {error}"));
     }
 
-    fn receive(&mut self, deadline: Instant) -> Option<Message> {
-        let message = self.runtime.block_on(async { timeout_at(deadline, self.inner.next()).await }).ok()?;
-        let message = message.expect("the DevTools connection should stay open");
-        Some(message.unwrap_or_else(|error| panic!("DevTools connection failed: {error}")))
+    /// Returns the next message, or `None` after `timeout` of silence.
+    fn receive(&mut self, timeout: Duration) -> Option<Value> {
+        self.socket.get_ref().set_read_timeout(Some(timeout)).unwrap();
+        loop {
+            match self.socket.read() {
+                Ok(message) => {
+                    return Some(
+                        serde_json::from_slice(&message.into_data()).expect("DevTools should send JSON"),
+                    );
+                }
+                Err(Error::Io(error))
+                    if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) =>
+                {
+                    return None;
+                }
+                // A read with a timeout is not restarted after a signal.
+                Err(Error::Io(error)) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => panic!("the DevTools connection failed: {error}"),
+            }
+        }
     }
+}
+
+/// Returns `None` for a response.
+fn into_event(mut message: Value) -> Option<Event> {
+    Some(Event { method: message["method"].as_str()?.to_owned(), params: message["params"].take() })
 }

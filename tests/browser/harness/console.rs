@@ -49,7 +49,7 @@ impl Console {
         &self.requested_urls
     }
 
-    pub(crate) fn on_event(&mut self, event: &Event) {
+    pub(super) fn on_event(&mut self, event: &Event) {
         let params = &event.params;
         // Chromium may fetch the previous page's icon on behalf of the blank page, and then block that request.
         let is_icon_fetch = params["type"] == "Other"

@@ -1,13 +1,13 @@
 //! Drives one browser page: navigation, input, script evaluation and screenshots.
+#![expect(clippy::disallowed_methods, reason = "timeouts use the wall clock")]
 
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use data_encoding::BASE64;
 use faultscope_devserver::Server;
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use super::connection::Event;
 use super::console::Console;
@@ -483,11 +483,7 @@ impl Page {
             "returnByValue": true,
             "userGesture": true,
         });
-        let mut response = self
-            .tab
-            .connection
-            .try_call("Runtime.evaluate", params, None)
-            .map_err(|error| error.to_string())?;
+        let mut response = self.tab.connection.try_call("Runtime.evaluate", params, None)?;
         match &response["exceptionDetails"] {
             Value::Null => Ok(response["result"]["value"].take()),
             details => Err(details["exception"]["description"].as_str().unwrap_or("exception").to_owned()),
