@@ -15,6 +15,7 @@ mod purity;
 mod tokens;
 mod translations;
 mod tree;
+mod unit_tests;
 mod vocabulary;
 
 use std::fmt;
@@ -87,6 +88,7 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         page::check,
         translations::check,
         cycles::check,
+        unit_tests::check,
         vocabulary::check,
     ];
     let mut findings: Vec<Finding> = rules.iter().flat_map(|rule| rule(tree)).collect();
