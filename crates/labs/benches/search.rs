@@ -4,10 +4,10 @@
 //! `cargo bench -p faultscope-labs --bench search` prints the state counts and states per second for each
 //! model.
 
-#[path = "../tests/search/actors.rs"]
+#[path = "../tests/labs/search/actors.rs"]
 mod actors;
 #[allow(dead_code, reason = "some models are used only by the tests")]
-#[path = "../tests/search/models.rs"]
+#[path = "../tests/labs/search/models.rs"]
 mod models;
 
 use std::time::Instant;

@@ -26,14 +26,7 @@ pub mod recovery;
 pub mod replication;
 pub mod ring;
 pub mod saga;
-#[cfg(test)]
-mod testing;
 
 pub use catalogue::{ChunkLoadError, LAB_SUMMARIES, LabSummary, bench, lab, open, open_spec};
 #[cfg(not(target_family = "wasm"))]
 pub use catalogue::{LABS, all_labs};
-
-/// The allocator for tests. Simulations run 10 to 20% faster with it than with glibc's.
-#[cfg(test)]
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

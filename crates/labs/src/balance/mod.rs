@@ -10,8 +10,6 @@ mod model;
 mod properties;
 mod query;
 mod strings;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;

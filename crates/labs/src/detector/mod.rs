@@ -11,8 +11,6 @@ mod monitor;
 mod properties;
 mod query;
 mod strings;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;

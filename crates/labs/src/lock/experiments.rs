@@ -174,38 +174,3 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> TrialSample {
     let holds = |machine: &&Lock| matches!(machine, Lock::Client(client) if client.holding.is_some());
     TrialSample::Value(clients.filter(holds).count() as f64)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn handover_time_s(seed: u64, product: ProductPreset, leader_crashes: bool) -> f64 {
-        handover_time(seed, product, leader_crashes).lower_bound().unwrap() / 1e6
-    }
-
-    #[test]
-    fn handover_takes_min_session_timeout_plus_rest_of_tick() {
-        let times_s: Vec<f64> = (0..10).map(|seed| handover_time_s(seed, ZOOKEEPER, false)).collect();
-        assert!(times_s.iter().all(|time_s| (3.9..6.1).contains(time_s)), "{times_s:?}");
-        let [min, max] = [f64::min, f64::max].map(|pick| times_s.iter().copied().reduce(pick).unwrap());
-        assert!(max - min > 1.0, "{times_s:?}");
-        let lease = handover_time_s(1, ETCD, false);
-        assert!((1.9..2.6).contains(&lease), "{lease}");
-    }
-
-    #[test]
-    fn new_leader_restarts_session_timeout() {
-        for seed in 0..3 {
-            let time_s = handover_time_s(seed, ZOOKEEPER_FAILOVER, true);
-            assert!((18.0..20.6).contains(&time_s), "{seed}: {time_s}");
-        }
-    }
-
-    #[test]
-    fn skewed_replica_grants_lock_twice() {
-        assert_eq!(
-            [0, 20_000_000].map(|ahead_us| holders_after_failover(1, ahead_us)),
-            [1.0, 2.0].map(TrialSample::Value)
-        );
-    }
-}

@@ -9,8 +9,6 @@ mod model;
 mod properties;
 mod protocol;
 mod strings;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use faultscope_framework::lab::coding_task::CodingTask;

@@ -319,33 +319,3 @@ fn is_out_of_order(product: &ProductPreset, set: &[Preset], seed: u64) -> TrialS
     let values: Vec<u32> = replica.log.iter_from(0).map(|(_, record)| record.value).collect();
     TrialSample::Value(f64::from(u8::from(!values.is_sorted())))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Runs three trials of the series whose name starts with `name`.
-    fn samples(experiment: &Experiment, name: &str) -> Vec<f64> {
-        let all_series = (experiment.series)(&Settings::defaults(&(experiment.settings)())).expect("lines");
-        let series =
-            all_series.iter().find(|series| series.name.starts_with(name)).expect("the series should exist");
-        (0..3).filter_map(|seed| (series.trial)(seed).lower_bound()).collect()
-    }
-
-    #[test]
-    fn restart_durability_matches_measurements() {
-        assert_eq!(samples(&RESTARTS, "RabbitMQ, persistent:"), [0.0; 3]);
-        assert_eq!(samples(&RESTARTS, "RabbitMQ, persistent, then idle"), [1.0; 3]);
-        assert!(samples(&RESTARTS, "RabbitMQ, confirmed").iter().all(|share| *share >= 1.0));
-        assert_eq!(samples(&RESTARTS, "NATS, worked on"), [0.0; 3]);
-        assert_eq!(samples(&RESTARTS, "NATS, still waiting"), [1.0; 3]);
-    }
-
-    #[test]
-    fn rejected_record_reorders_without_idempotence() {
-        assert_eq!(samples(&ORDER, "librdkafka, 5"), [1.0; 3]);
-        assert_eq!(samples(&ORDER, "librdkafka, 1"), [1.0; 3]);
-        assert_eq!(samples(&ORDER, "Java, 1"), [0.0; 3]);
-        assert_eq!(samples(&ORDER, "librdkafka, idempotent"), [0.0; 3]);
-    }
-}

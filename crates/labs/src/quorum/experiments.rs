@@ -149,38 +149,3 @@ fn await_reply(run: &mut Run, client: NodeId) -> Option<Reply> {
     }
     result.filter(|reply| reply.outcome() == Outcome::Ok)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The stale read rate is within sampling error of the paper's, and is zero with overlapping quorums.
-    #[test]
-    fn staleness_matches_the_paper() {
-        const TRIALS: u64 = 400;
-        let stale = |series: &TrialSeries| {
-            let samples: Vec<f64> =
-                (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
-            assert_eq!(samples.len() as u64, TRIALS, "{}", series.name);
-            samples.iter().sum::<f64>() / TRIALS as f64
-        };
-        let mut settings = Settings::defaults(&settings());
-        let mut published = 0;
-        for series in staleness_series(&settings).expect("lines") {
-            let Some(reference) = series.statistics[0].reference else { continue };
-            let tolerance = 4.5 * (reference.value * (1.0 - reference.value) / TRIALS as f64).sqrt() + 0.005;
-            let rate = stale(&series);
-            assert!(
-                (rate - reference.value).abs() < tolerance,
-                "{}: {rate} {}",
-                series.name,
-                reference.value
-            );
-            published += 1;
-        }
-        assert_eq!(published, PUBLISHED.len());
-        settings.set(setting::READ_QUORUM.key, faultscope_framework::lab::schema::SettingValue::Number(2));
-        settings.set(setting::WRITE_QUORUM.key, faultscope_framework::lab::schema::SettingValue::Number(2));
-        assert!(staleness_series(&settings).expect("lines").iter().all(|series| stale(series) == 0.0));
-    }
-}

@@ -6,8 +6,6 @@ mod model;
 mod properties;
 pub mod query;
 mod strings;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;

@@ -175,38 +175,3 @@ fn wasted_fraction(seed: u64, interval_us: u64, cost_us: u64, mtbf_us: u64) -> T
     });
     TrialSample::Value(wasted_us as f64 / until_us as f64)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Young's interval wastes the least time, and the amounts roughly match his formula.
-    #[test]
-    fn youngs_interval_minimizes_waste() {
-        const TRIALS: u64 = 60;
-        let all_series = interval_series(&Settings::defaults(&(INTERVAL.settings)())).expect("lines");
-        let mean = |series: &TrialSeries| {
-            (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).sum::<f64>() / TRIALS as f64
-        };
-        let means: Vec<f64> = all_series.iter().map(mean).collect();
-        for (series, mean) in all_series.iter().zip(&means) {
-            let expected =
-                series.statistics[0].reference.expect("the series should have a reference value").value;
-            assert!((mean - expected).abs() < 0.25 * expected, "{}: {mean} {expected}", series.name);
-        }
-        assert!(means[2] < means[0] && means[2] < means[4], "{means:?}");
-    }
-
-    #[test]
-    fn response_latency_matches_formula() {
-        const TRIALS: u64 = 300;
-        for series in latency_series(&Settings::defaults(&(RESPONSE_LATENCY.settings)())).expect("lines") {
-            let sum: f64 = (0..TRIALS).filter_map(|seed| (series.trial)(seed).lower_bound()).sum();
-            let (mean, expected) = (
-                sum / TRIALS as f64,
-                series.statistics[0].reference.expect("the series should have a reference value").value,
-            );
-            assert!((mean - expected).abs() < 0.05 * expected + 10.0, "{}: {mean} {expected}", series.name);
-        }
-    }
-}

@@ -10,7 +10,7 @@ use faultscope_labs::catalogue::CODING_LAB;
 use libtest_mimic::{Arguments, Trial};
 
 /// The checks that also run for the playground. The others assume built-in protocols, or simulate more steps than an
-/// interpreter can; `src/playground/tests.rs` covers its verdicts.
+/// interpreter can; `tests/labs/playground.rs` covers its verdicts.
 const CODING_LAB_CHECKS: &[&str] = &[
     "controls::controls",
     "layout::",

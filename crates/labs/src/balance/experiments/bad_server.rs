@@ -119,32 +119,3 @@ fn flapping_trial(seed: u64) -> TrialSample {
     let (mut run, since_us) = flapping_run(seed, 3, (PERIODS + 1) * FLAP_PERIOD_US);
     failure_rate(&mut run, since_us, since_us + PERIODS * FLAP_PERIOD_US)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn mean_of(name: &str) -> f64 {
-        let all_series = build_series(&Settings::defaults(&(BAD_SERVER.settings)())).unwrap();
-        let series = all_series.iter().find(|series| series.name == name).expect("the series should exist");
-        (0..4).filter_map(|seed| (series.trial)(seed).lower_bound()).sum::<f64>() / 4.0
-    }
-
-    /// A server that fails fast has few outstanding requests, so it appears the least loaded.
-    #[test]
-    fn least_connections_favors_fast_failing_server() {
-        let [least_connections, round_robin] = ["HAProxy, leastconn", "HAProxy, roundrobin"].map(mean_of);
-        assert!((0.8..0.95).contains(&least_connections), "{least_connections}");
-        assert!((0.31..0.36).contains(&round_robin), "{round_robin}");
-        assert!((mean_of("nginx, least_conn") - least_connections).abs() < 0.02);
-        // Slower errors attract fewer requests.
-        let slower = fail_fast_trial(1, HAPROXY_LEASTCONN, 7).lower_bound().unwrap();
-        assert!((0.68..0.80).contains(&slower), "{slower}");
-    }
-
-    #[test]
-    fn flapping_server_fails_most_of_its_requests() {
-        let lost = mean_of("HAProxy, 1 of 2 flapping");
-        assert!((0.36..0.41).contains(&lost), "{lost}");
-    }
-}

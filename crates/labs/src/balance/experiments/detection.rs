@@ -135,26 +135,3 @@ fn flapping_trial(seed: u64, fall: u64) -> TrialSample {
     let (run, since_us) = flapping_run(seed, fall, OBSERVATION_LIMIT_US);
     detection_time(run, since_us)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A hang is detected by an HTTP check, or by a TCP check once the backlog is full.
-    #[test]
-    fn hang_detection_depends_on_check_kind() {
-        let seconds = |sample: TrialSample| sample.lower_bound().unwrap() / SECOND_US;
-        assert!((9.9..12.1).contains(&seconds(hang_trial(1, HTTP_CHECK, 3, 0))));
-        assert!((22.0..26.0).contains(&seconds(hang_trial(1, TCP_CHECK, 3, 30))));
-        assert_eq!(hang_trial(1, TCP_CHECK, 3, 0), TrialSample::Censored(OBSERVATION_LIMIT_US as f64));
-    }
-
-    /// Failures must be consecutive, unless the server has never responded.
-    #[test]
-    fn fall_threshold_applies_after_first_success() {
-        assert!(crash_trial(1, 3).lower_bound() > Some(3.9e6));
-        assert!(never_seen_trial(1, 3).lower_bound() < Some(2.1e6));
-        assert_eq!(flapping_trial(1, 3), TrialSample::Censored(OBSERVATION_LIMIT_US as f64));
-        assert!(matches!(flapping_trial(1, 2), TrialSample::Value(_)), "two consecutive checks should fail");
-    }
-}

@@ -72,18 +72,3 @@ fn longest_streak(seed: u64, product: ProductPreset, rate: u64) -> TrialSample {
     );
     TrialSample::Value(longest.into())
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn slow_start_shortens_streak_to_recovered_server() {
-        let streak = |product| longest_streak(1, product, 50).lower_bound().unwrap();
-        let streaks = [HAPROXY_LEASTCONN, SLOWSTART, HAPROXY].map(streak);
-        assert!(
-            (28.0..=36.0).contains(&streaks[0]) && (3.0..15.0).contains(&streaks[1]) && streaks[2] <= 2.0,
-            "{streaks:?}"
-        );
-    }
-}

@@ -77,23 +77,3 @@ fn outage_duration_us(seed: u64, actions: Vec<ScheduledAction>, healthy_at_us: u
     });
     duration_us.map_or(TrialSample::Value(0.0), |duration_us| TrialSample::Value(duration_us as f64))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn one_request_ejects_all_servers() {
-        let outage_s = |(actions, healthy_at_us)| {
-            outage_duration_us(1, actions, healthy_at_us).lower_bound().unwrap() / 1e6
-        };
-        let slow = outage_s(slow_request(1));
-        assert!((7.9..8.1).contains(&slow), "{slow}");
-        let (mut actions, healthy_at_us) = restarts(1);
-        let restarted = outage_s((actions.clone(), healthy_at_us));
-        assert!((9.0..10.0).contains(&restarted), "{restarted}");
-        // Without a request during the restarts, no server is ejected.
-        actions.remove(0);
-        assert_eq!(outage_s((actions, healthy_at_us)), 0.0);
-    }
-}

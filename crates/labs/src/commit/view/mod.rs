@@ -5,8 +5,6 @@ mod bank;
 mod coordinator;
 mod fields;
 mod history;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;

@@ -4,8 +4,6 @@ mod assumptions;
 mod model;
 mod properties;
 pub(super) mod strings;
-#[cfg(test)]
-mod tests;
 mod view;
 
 use faultscope_framework::lab::model::VariantRow;

@@ -8,8 +8,6 @@ mod fields;
 pub(super) mod history;
 mod lanes;
 mod swim;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;

@@ -85,22 +85,3 @@ fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     }
     elected_at_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - fault_us) as f64))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn hang_waits_for_sync_limit_but_crash_does_not() {
-        // Use the median, because an occasional split vote adds another timeout.
-        let median_s = |is_killed| {
-            let mut durations_us: Vec<f64> =
-                (0..7).filter_map(|seed| measure_takeover(seed, is_killed).lower_bound()).collect();
-            durations_us.sort_by(f64::total_cmp);
-            durations_us[3] / 1e6
-        };
-        let (killed, hangs) = (median_s(true), median_s(false));
-        assert!((0.2..0.5).contains(&killed), "{killed}");
-        assert!((9.2..10.5).contains(&hangs), "{hangs}");
-    }
-}

@@ -9,8 +9,6 @@ mod common;
 mod fields;
 mod history;
 mod ring;
-#[cfg(test)]
-mod tests;
 mod znodes;
 
 use faultscope_core::NodeId;

@@ -8,8 +8,6 @@ mod fields;
 mod history;
 mod hosts;
 mod panels;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;

@@ -7,8 +7,6 @@ mod appearance;
 mod fields;
 mod history;
 mod service;
-#[cfg(test)]
-mod tests;
 mod timeline;
 
 use faultscope_core::NodeId;

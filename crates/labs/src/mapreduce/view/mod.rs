@@ -7,8 +7,6 @@ mod fields;
 mod machines;
 mod shuffle;
 mod tasks;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

@@ -5,8 +5,6 @@ pub(super) mod controls;
 pub(super) mod diagram;
 mod fields;
 mod history;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

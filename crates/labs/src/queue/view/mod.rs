@@ -7,8 +7,6 @@ mod brokers;
 mod clients;
 mod fields;
 pub(super) mod history;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

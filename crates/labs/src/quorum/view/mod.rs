@@ -6,8 +6,6 @@ mod client;
 mod fields;
 mod history;
 mod merkle_tree;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

@@ -151,31 +151,3 @@ fn first_outage(run: &mut Run, from_us: u64) -> TrialSample {
     }
     outage_us.map_or(TrialSample::Discarded, |gap_us| TrialSample::Value(gap_us as f64))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn outage_s(seed: u64, product: ProductPreset, fault: Fault) -> f64 {
-        measure_outage(seed, product, fault).0.lower_bound().unwrap() / 1e6
-    }
-
-    #[test]
-    fn leader_crash_and_hang_both_cost_an_election_timeout() {
-        for seed in 0..5 {
-            let killed = outage_s(seed, ETCD, Fault::LeaderKilled);
-            assert!(killed > 0.8, "{seed}: {killed}");
-            let hangs = outage_s(seed, ETCD, Fault::LeaderHangs);
-            assert!((killed - hangs).abs() < 0.2, "{seed}: {killed} {hangs}");
-        }
-    }
-
-    #[test]
-    fn rejoining_follower_causes_outage_without_pre_vote() {
-        for seed in 0..2 {
-            assert!(outage_s(seed, ETCD, Fault::FollowerReturns) > 0.8, "{seed}");
-            let (outage, terms) = measure_outage(seed, PRE_VOTE, Fault::FollowerReturns);
-            assert_eq!((outage, terms), (TrialSample::Value(0.0), TrialSample::Value(0.0)), "{seed}");
-        }
-    }
-}

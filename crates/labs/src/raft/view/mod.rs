@@ -7,8 +7,6 @@ mod appearance;
 mod fields;
 mod history;
 mod log;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};

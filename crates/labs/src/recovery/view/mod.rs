@@ -3,8 +3,6 @@
 
 mod fields;
 mod history;
-#[cfg(test)]
-mod tests;
 mod timelines;
 
 use faultscope_core::NodeId;

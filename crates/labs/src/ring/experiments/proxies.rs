@@ -148,37 +148,3 @@ fn random_prefix(seed: u64) -> String {
     let separator = ["", ":", "-", "/"][sample("sign", 0, 4) as usize];
     letters.collect::<String>() + separator
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn medians(all_series: Vec<TrialSeries>, trials: u64) -> Vec<f64> {
-        let median = |series: TrialSeries| {
-            let mut samples: Vec<f64> =
-                (0..trials).filter_map(|seed| (series.trial)(seed).lower_bound()).collect();
-            samples.sort_by(f64::total_cmp);
-            samples[samples.len() / 2]
-        };
-        all_series.into_iter().map(median).collect()
-    }
-
-    /// The ring is identical to HAProxy's; only the keys differ from the measurement.
-    #[test]
-    fn key_movement_matches_measurements() {
-        let all_series = configuration_series(&Settings::defaults(&[])).unwrap();
-        let reference: Vec<f64> =
-            all_series.iter().map(|series| series.statistics[0].reference.unwrap().value).collect();
-        let medians = medians(all_series, 9);
-        for (median, reference) in medians.iter().zip(&reference) {
-            assert!((median - reference).abs() < 0.04, "{medians:?}, expected {reference:?}");
-        }
-    }
-
-    #[test]
-    fn only_mixing_hashes_balance_numbered_keys() {
-        let medians = medians(numbered_key_series(&Settings::defaults(&[])).unwrap(), 15);
-        assert!(medians[0] < 1.3 && medians[1] > 2.0 && medians[2] > 3.0, "{medians:?}");
-        assert!(medians[3] > 1.3 && medians[4] == 4.0, "{medians:?}");
-    }
-}

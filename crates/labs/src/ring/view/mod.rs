@@ -11,8 +11,6 @@ mod hash_ring;
 mod ownership;
 mod panel;
 mod servers;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

@@ -6,8 +6,6 @@ mod fields;
 mod history;
 mod service;
 mod steps;
-#[cfg(test)]
-mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;

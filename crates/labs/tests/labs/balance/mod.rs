@@ -1,0 +1,250 @@
+//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+
+mod experiments;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::lab::Correctness;
+use faultscope_labs::balance::LAB;
+use faultscope_protocol::balance::{Balance, Message, Note};
+use faultscope_scene::{Scene, Segment, Shape};
+use faultscope_sim::{MonitorStatus, Status, StepKind};
+
+use crate::testing::{
+    assert_shows, desktop_diagram, node_labels, observe, oracle_seeds, session_at, violated_invariants,
+    violations_of, visit_forwards_and_backwards,
+};
+
+fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
+    violated_invariants(spec, 20).into_iter().collect()
+}
+
+#[test]
+fn counterexamples_violate_only_naive_variants() {
+    let mut count = 0;
+    for variant in LAB.variants {
+        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
+        assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
+        let correct_spec = match variant.info().id {
+            "retry-storm" => broken_by.replace("requests=0", "requests=0;without=none"),
+            id => broken_by.replace(id, "round-robin"),
+        };
+        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
+        count += 1;
+    }
+    assert_eq!(count, 3);
+}
+
+/// Only the retry budget stops the overload from sustaining itself.
+#[test]
+fn retry_budget_ends_overload() {
+    let failed = |without: &str| {
+        let spec = format!(
+            "balance:retry-storm;r1;s1;clients=1;requests=0;without={without};@100000do.c1.rate.42;\
+             @3000000crash.n2;@5000000restart.n2"
+        );
+        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
+        let mut failed_at = |at_us: u64| {
+            session.play_ahead(at_us, 200_000);
+            session.seek_step(session.len());
+            let client = session.world().node(NodeId::client(1)).and_then(|node| node.machine::<Balance>());
+            let Some(Balance::Client(client)) = client else { panic!("c1 is not a running client") };
+            client.failed
+        };
+        let before = failed_at(15_000_000);
+        failed_at(20_000_000) - before
+    };
+    assert_eq!(failed("none"), 0);
+    assert!(failed("retry-budget") > 180, "nearly all 210 requests should fail");
+}
+
+/// An oracle that derives violations from a run's messages and notes. It shares no code with the monitors.
+#[derive(Default)]
+struct Oracle {
+    /// Outstanding client requests.
+    outstanding: BTreeSet<(NodeId, u64)>,
+    completed: u32,
+    /// The servers that each balancer has marked down or ejected.
+    unavailable: BTreeMap<NodeId, BTreeSet<NodeId>>,
+    /// The send time of each outstanding forwarded request.
+    sent_us: BTreeMap<(NodeId, u64), u64>,
+    violated: BTreeSet<&'static str>,
+}
+
+impl Oracle {
+    /// Returns the oracle and the invariants that the monitors report as violated.
+    fn from_run_spec(spec: &str) -> (Self, BTreeSet<&'static str>) {
+        let mut oracle = Self::default();
+        let run = observe(spec, 8_000_000, |state, step| {
+            let Some(id) = step.node else { return };
+            if matches!(step.kind, StepKind::Crash | StepKind::Restart) {
+                oracle.outstanding.retain(|(client, _)| *client != id);
+                oracle.unavailable.remove(&id);
+                oracle.sent_us.retain(|(balancer, _), _| *balancer != id);
+            }
+            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+                oracle.on_note(id, *note);
+            }
+            for sent in &step.sent {
+                let Some(&Message::Request { number, .. }) = sent.body.get() else { continue };
+                if id.is_client() {
+                    oracle.outstanding.insert((id, number));
+                    continue;
+                }
+                oracle.sent_us.insert((id, number), step.at_us);
+                if oracle.unavailable.get(&id).is_some_and(|unavailable| unavailable.contains(&sent.to)) {
+                    oracle.violated.insert("down-gets-none");
+                }
+            }
+            let arrived =
+                step.body.as_ref().filter(|_| step.kind == StepKind::Deliver).and_then(|body| body.get());
+            if let Some(&Message::Response { number, .. }) = arrived {
+                oracle.sent_us.remove(&(id, number));
+            }
+            // The simplest form of Little's law: the counters always equal the number of outstanding
+            // requests.
+            let machine = state.world.node(id).filter(|node| node.status == Status::Up);
+            if let Some(Balance::Balancer(balancer)) = machine.and_then(|node| node.machine()) {
+                let counted: u32 = balancer.backends.iter().map(|backend| backend.open).sum();
+                if counted as usize != oracle.sent_us.keys().filter(|(balancer, _)| *balancer == id).count() {
+                    oracle.violated.insert("littles-law");
+                }
+            }
+        });
+        (oracle, violations_of(&run))
+    }
+
+    fn on_note(&mut self, id: NodeId, note: Note) {
+        let unavailable = self.unavailable.entry(id).or_default();
+        match note {
+            Note::MarkedDown { server } | Note::Ejected { server } => drop(unavailable.insert(server)),
+            Note::MarkedUp { server } => drop(unavailable.remove(&server)),
+            Note::TimedOut { number, .. } => drop(self.sent_us.remove(&(id, number))),
+            Note::Ended { number, .. } => {
+                self.completed += 1;
+                if !self.outstanding.remove(&(id, number)) {
+                    self.violated.insert("answered-once");
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn monitors_agree_with_oracle() {
+    let mut seen = BTreeSet::new();
+    let disabled_rules = ["none", "skip-down", "count-out"];
+    for variant in ["round-robin", "least-connections", "registry", "no-checks"] {
+        let variant = LAB.variant(variant).expect("the variant should exist");
+        for (seed, without) in oracle_seeds(9).zip(disabled_rules.into_iter().cycle()) {
+            let schema = variant.settings();
+            let settings =
+                faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", without)])
+                    .expect("the rule should exist");
+            let faults = FaultPlan::Random(seed);
+            let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };
+            let spec = trial.spec().to_string();
+            let (oracle, violated) = Oracle::from_run_spec(&spec);
+            assert!(oracle.completed > 50, "{spec}");
+            for id in ["down-gets-none", "answered-once", "littles-law"] {
+                assert!(variant.properties(&trial.settings).iter().any(|property| property.id == id), "{id}");
+                assert_eq!(oracle.violated.contains(id), violated.contains(id), "{id}: {spec}");
+            }
+            seen.extend(oracle.violated);
+        }
+    }
+    assert_eq!(seen, BTreeSet::from(["down-gets-none", "littles-law"]));
+}
+
+/// A recovered server receives a burst unless slow start is enabled.
+#[test]
+fn slow_start_prevents_burst() {
+    let has_burst = |slow_start: &str| {
+        let spec = format!(
+            "balance:least-connections;r1;s1;clients=1;requests=0;service_us=2000000;workers=1000;\
+             server_timeout_us=3000000;client_timeout_us=10000000;slow_start_us={slow_start};\
+             @100000do.c1.rate.50;@3000000crash.n4;@7000000restart.n4"
+        );
+        let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
+        session.play_ahead(12_000_000, 200_000);
+        let burst = session.properties().iter().find(|property| property.id == "burst").expect("it");
+        matches!(burst.status, MonitorStatus::Triggered { .. })
+    };
+    assert!(has_burst("0"));
+    assert!(!has_burst("5000000"));
+}
+
+#[test]
+fn diagram_shows_queues_and_counters() {
+    let spec = "balance:retry-storm;r1;s1;clients=1;requests=0;@100000do.c1.rate.50;@500000crash.n2;@2000000restart.n2";
+    let mut longest_queue = 0;
+    visit_forwards_and_backwards(spec, 3_000_000, |session| {
+        let state = |id| session.variant().state(session.world().node(id).expect("the node should exist"));
+        let (balancer, client) = (NodeId::server(1), NodeId::client(1));
+        assert_shows(session, client, &format!("{} failed", state(client)["failed"]));
+        for id in [3, 4].map(NodeId::server) {
+            let server = state(id);
+            assert_shows(session, id, &format!("{} waiting", server["queue"]));
+            assert_shows(session, id, &format!("{} of 1 busy", server["working"]));
+            assert_shows(session, balancer, &state(balancer)["open"][id.to_string()].to_string());
+            longest_queue = longest_queue.max(server["queue"].as_u64().unwrap_or(0));
+        }
+    });
+    assert!(longest_queue > 5, "{longest_queue}");
+}
+
+/// Reads the lines of the chart with this title. A point is the fraction of the time axis and the value.
+fn chart_lines(scene: &Scene, title: &str) -> Vec<Vec<(f64, f64)>> {
+    let is_text =
+        |shape: &Shape, content: &str| matches!(shape, Shape::Text(text) if *text.content == *content);
+    let shapes: Vec<&Shape> =
+        scene.marks().map(|mark| &mark.shape).skip_while(|shape| !is_text(shape, title)).collect();
+    // The scale is followed by the grid lines at its two ends, and then by the data.
+    let zero = shapes.iter().position(|shape| is_text(shape, "0")).expect("the chart should have a scale");
+    let [
+        Shape::Text(max),
+        _,
+        Shape::Line { from: top, .. },
+        Shape::Line { from: left, to: right },
+        ref rest @ ..,
+    ] = shapes[zero - 1..]
+    else {
+        panic!("{title}: unexpected marks {shapes:?}");
+    };
+    let max: f64 = max.content.parse().expect("the scale should be a number");
+    let read = |segment: &Segment| match segment {
+        Segment::Move(at) | Segment::Line(at) => {
+            ((at.x - left.x) / (right.x - left.x), max * (left.y - at.y) / (left.y - top.y))
+        }
+        other => panic!("{title}: unexpected {other:?}"),
+    };
+    let line = |shape: &&Shape| {
+        if let Shape::Path(path) = shape { Some(path.iter().map(read).collect()) } else { None }
+    };
+    rest.iter().map_while(line).collect()
+}
+
+#[test]
+fn charts_measure_load_successes_and_latency() {
+    let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;latency_us=2000-2000;\
+        @100000do.c1.rate.60;@2000000crash.n3";
+    let session = session_at(spec, 4_000_000);
+    let scene = desktop_diagram(&session);
+    let at = |line: &[(f64, f64)], at_s: f64| {
+        line.iter().find(|(fraction, _)| (fraction * 4.0 - at_s).abs() < 0.01).map(|(_, value)| value.round())
+    };
+    let [load, _, successes] = &chart_lines(&scene, "Requests per second")[..] else {
+        panic!("expected three lines")
+    };
+    // Four hops of 2 ms and 10 ms of service; after the crash, every third request fails.
+    assert_eq!(at(&chart_lines(&scene, "Latency (ms)")[0], 1.5), Some(18.0));
+    assert_eq!([1.5, 3.5].map(|at_s| at(load, at_s)), [Some(60.0); 2]);
+    assert_eq!([1.5, 3.5].map(|at_s| at(successes, at_s)), [Some(60.0), Some(40.0)]);
+    // The crashed n3 still gets its third, so n2 gets no more than that.
+    let labels = node_labels(&session, NodeId::server(2));
+    let share = labels.iter().find_map(|label| label.split_once('%')?.0.parse::<u32>().ok());
+    assert_eq!(share.map(|share| share / 10), Some(3), "{labels:?}");
+}

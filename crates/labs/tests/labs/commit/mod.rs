@@ -1,0 +1,363 @@
+//! Tests that every monitor can fail, that variants behave as claimed under the nemesis, and that traces can
+//! be checked independently.
+
+mod costs;
+mod diagram;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultscope_core::NodeId;
+use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::{SettingValue, Settings};
+use faultscope_labs::commit::LAB;
+use faultscope_protocol::commit::{Decision, Message, Note, ParticipantRecord, Reply, Stable, TransactionId};
+use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
+use faultscope_testing::by_tier;
+use serde_json::Value;
+
+use crate::testing::{observe, oracle_seeds, random_trial, violations_of};
+
+/// Returns a trial with default settings and faults generated from `seed`.
+fn seeded_trial(variant: &str, seed: u64) -> Trial {
+    let variant = LAB.variant(variant).expect("the variant should exist");
+    random_trial(&LAB, variant, seed, 12_000_000)
+}
+
+fn check_seed(variant: &str, seed: u64) -> TrialResult {
+    seeded_trial(variant, seed).evaluate()
+}
+
+/// Runs to `until_us` and returns the IDs of violated *always*, unmet *eventually* and observed *sometimes*
+/// properties.
+fn flagged_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
+    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
+    session.play_ahead(until_us, u64::MAX);
+    let properties = session.properties().iter();
+    let flagged = properties.filter(|property| match property.kind {
+        PropertyKind::Eventually => property.status == MonitorStatus::Undecided,
+        PropertyKind::Always | PropertyKind::Sometimes => {
+            matches!(property.status, MonitorStatus::Triggered { .. })
+        }
+    });
+    flagged.map(|property| property.id).collect()
+}
+
+#[test]
+fn two_phase_commit_holds_under_every_fault() {
+    let mut seen = BTreeSet::new();
+    for seed in 100..160 {
+        let report = check_seed("2pc", seed);
+        for result in report.properties {
+            assert!(!result.is_violated(), "seed {seed}: {result:?}");
+            if result.mode == PropertyKind::Sometimes && result.verdict.is_satisfied() {
+                seen.insert(result.id);
+            }
+        }
+    }
+    assert_eq!(seen, BTreeSet::from(["blocked", "long-locks"]));
+}
+
+#[test]
+fn other_correct_variants_hold_under_their_assumptions() {
+    for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
+        for seed in 100..100 + by_tier(4, 30, 30) {
+            for result in check_seed(name, seed).properties {
+                assert!(!result.is_violated(), "{name}, seed {seed}: {result:?}");
+            }
+        }
+    }
+}
+
+/// Injects faults just after n1 sends PreCommit. Only those outside the assumptions of 3PC cause violations.
+#[test]
+fn three_phase_commit_fails_only_outside_its_assumptions() {
+    let run = "commit:3pc;r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
+               @30000do.c1.transfer.10.n2.n3.n4.n5;";
+    // PreCommit is sent at 63 ms and arrives at 73 ms.
+    for (faults, breaks) in [
+        ("@65000crash.n1", &[][..]),
+        ("@80000crash.n1", &[]),
+        ("@65000crash.n1;@65000crash.n2", &[]),
+        ("@65000cut.n1_n2_n3.n4_n5", &["ac1", "ac2", "money-conserved"]),
+        ("@65000cut.n1_n2.n3_n4_n5;@66000crash.n1", &["ac1", "money-conserved"]),
+        ("@65000pause.n2", &["nonblocking"]),
+    ] {
+        let found = flagged_properties(&format!("{run}{faults}"), 12_000_000);
+        let always = ["ac1", "ac2", "ac3", "ac4", "money-conserved", "nonblocking"];
+        let violated: Vec<&str> = found.into_iter().filter(|id| always.contains(id)).collect();
+        println!("{faults}: {violated:?}");
+        let only_expected = violated.iter().all(|id| breaks.contains(id));
+        assert!(only_expected && violated.is_empty() == breaks.is_empty(), "{faults}: {violated:?}");
+    }
+}
+
+/// A participant that stays paused never decides, although it has not crashed.
+#[test]
+fn nonblocking_can_fail() {
+    let spec = "commit:3pc;r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
+                @30000do.c1.transfer.10.n2.n3.n4.n5;@65000pause.n2";
+    assert!(flagged_properties(spec, 12_000_000).contains(&"nonblocking"));
+    assert!(!flagged_properties(&spec.replace("pause.n2", "crash.n1"), 12_000_000).contains(&"nonblocking"));
+}
+
+/// Cooperative termination does not help when every participant is uncertain.
+#[test]
+fn blocked_locks_are_counted() {
+    let held = |variant: &str, until_us: u64| {
+        let spec = format!(
+            "commit:{variant};r1;s3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;prepare_work_us=0;\
+             @30000do.c1.transfer.10.n2.n3.n4.n5;@62000crash.n1"
+        );
+        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
+        session.play_ahead(until_us, u64::MAX);
+        session.seek_step(session.len());
+        let reason = session.variant().stall_reason(session.world(), session.settings());
+        reason.map(|reason| reason.describe(Lang::En))
+    };
+    for variant in ["2pc", "2pc-cooperative"] {
+        let reason = held(variant, 1_000_000).expect("the participants should be blocked");
+        assert!(reason.ends_with("(blocked: 4; locks held: 4)"), "{variant}: {reason}");
+    }
+    assert_eq!(held("3pc", 2_000_000), None);
+    assert_eq!(held("paxos-commit", 2_000_000), None);
+}
+
+#[test]
+fn naive_variants_violate_their_listed_properties() {
+    for name in ["impatient", "forgetful-coordinator", "silence-is-consent"] {
+        for claim in LAB.variant(name).expect("the variant should exist").info().claims {
+            let breaks =
+                |seed: &u64| check_seed(name, *seed).violations().any(|result| result.id == claim.as_str());
+            let seed = (0..100).find(breaks);
+            println!("{name} breaks {claim} with seed {seed:?}");
+            assert!(seed.is_some(), "{name}: {claim}");
+        }
+    }
+}
+
+#[test]
+fn short_timeout_violates_ac4_and_dead_coordinator_ac5() {
+    assert_eq!(flagged_properties("commit:2pc;r1;s1", 5_000_000), Vec::<&str>::new());
+    let short_timeout = "commit:2pc;r1;s1;vote_timeout_us=20000";
+    assert!(
+        flagged_properties(short_timeout, 5_000_000).contains(&"ac4"),
+        "a vote timeout below the round trip should violate AC4"
+    );
+    let crashed = "commit:2pc;r1;s1;@440000crash.n1";
+    assert_eq!(flagged_properties(crashed, 5_000_000), ["ac5", "blocked", "long-locks"]);
+    let restarted = format!("{crashed};@5000000restart.n1");
+    assert_eq!(flagged_properties(&restarted, 8_000_000), ["blocked", "long-locks"]);
+}
+
+/// Trace states alone suffice to check AC1 and AC2: only the naive variant shows a transaction as both
+/// committed and aborted.
+#[test]
+fn trace_states_suffice_to_check_agreement() {
+    let conflicts = |spec: &str| -> BTreeSet<String> {
+        let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
+        session.play_ahead(6_000_000, u64::MAX);
+        let mut decisions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        let variant = session.variant();
+        session.run().replay(1, session.len(), |sim_state, step| {
+            let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
+            let state = variant.state(node);
+            let Some(Value::Object(transactions)) = state.get("transactions") else { return };
+            for (transaction, state) in transactions {
+                if let Some(decision @ ("committed" | "aborted")) = state.as_str() {
+                    decisions.entry(transaction.clone()).or_default().insert(decision.to_owned());
+                }
+            }
+        });
+        assert!(decisions.len() > 10, "{spec}");
+        decisions
+            .into_iter()
+            .filter(|(_, decisions)| decisions.len() > 1)
+            .map(|(transaction, _)| transaction)
+            .collect()
+    };
+    for seed in 0..by_tier(4, 20, 20) {
+        let spec = seeded_trial("2pc", seed).spec().to_string();
+        assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
+    }
+    let spec = seeded_trial("impatient", 0).spec().to_string();
+    assert_ne!(conflicts(&spec), BTreeSet::new());
+}
+
+/// An oracle that derives decisions from disks, notes and messages, sharing no code with the monitors.
+#[derive(Default)]
+struct DiskOracle {
+    decisions: BTreeMap<TransactionId, BTreeMap<NodeId, BTreeSet<Decision>>>,
+    prepared: BTreeSet<(TransactionId, NodeId)>,
+    participants: BTreeMap<TransactionId, BTreeSet<NodeId>>,
+    /// Whether COMMIT was decided before every participant had voted YES.
+    committed_without_votes: bool,
+    /// Net change across all balances.
+    change: i64,
+}
+
+impl DiskOracle {
+    /// Returns the oracle and the invariants that the monitors report as violated.
+    fn from_run(spec: &str, until_us: u64) -> (Self, BTreeSet<&'static str>) {
+        let mut oracle = Self::default();
+        let run = observe(spec, until_us, |sim_state, step| {
+            let Some(node) = step.node.and_then(|id| sim_state.world.node(id)) else { return };
+            oracle.scan_disk(node);
+            for note in step.notes.iter().filter_map(|note| note.get::<Note>()) {
+                if let Note::Decided { transaction, decision, .. } = note {
+                    oracle.record_decision(*transaction, node.id, *decision);
+                }
+            }
+            step.sent.iter().for_each(|sent| oracle.on_message(node.id, sent.to, sent.body.get()));
+            let reply =
+                step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get());
+            match reply {
+                Some(Reply::Committed { transaction }) => {
+                    oracle.record_decision(*transaction, node.id, Decision::Commit);
+                }
+                Some(Reply::Aborted { transaction }) => {
+                    oracle.record_decision(*transaction, node.id, Decision::Abort);
+                }
+                _ => {}
+            }
+        });
+        for node in run.head().world.servers() {
+            if let Some(Stable::Participant(disk)) = node.durable() {
+                oracle.change += disk.balances.values().map(|balance| balance - 100).sum::<i64>();
+            }
+        }
+        (oracle, violations_of(&run))
+    }
+
+    fn scan_disk(&mut self, node: &Node) {
+        let Some(stable) = node.durable::<Stable>() else { return };
+        if let Stable::Participant(disk) = stable {
+            for (_, record) in disk.log.iter() {
+                if let ParticipantRecord::Prepared { transaction, .. } = record {
+                    self.prepared.insert((*transaction, node.id));
+                }
+            }
+        }
+        for (transaction, decision) in stable.decisions() {
+            self.record_decision(transaction, node.id, decision);
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, to: NodeId, message: Option<&Message>) {
+        match message {
+            Some(Message::Prepare { transaction, .. } | Message::CanCommit { transaction, .. }) => {
+                _ = self.participants.entry(*transaction).or_default().insert(to);
+            }
+            Some(Message::Commit { transaction } | Message::DoCommit { transaction }) => {
+                self.record_decision(*transaction, from, Decision::Commit);
+            }
+            // A presumed abort leaves no record, so count it when it is sent to an undecided node.
+            Some(Message::Abort { transaction })
+                if self.decisions.get(transaction).is_none_or(|decisions| !decisions.contains_key(&to)) =>
+            {
+                self.record_decision(*transaction, from, Decision::Abort);
+            }
+            _ => {}
+        }
+    }
+
+    fn record_decision(&mut self, transaction: TransactionId, node: NodeId, decision: Decision) {
+        let is_new = self.decisions.entry(transaction).or_default().entry(node).or_default().insert(decision);
+        let mut participants = self.participants.get(&transaction).into_iter().flatten();
+        let lacks_vote = participants.any(|&node| !self.prepared.contains(&(transaction, node)));
+        self.committed_without_votes |= is_new && decision == Decision::Commit && lacks_vote;
+    }
+
+    /// Returns the violated properties among AC1, AC2 and AC3.
+    fn violations(&self) -> BTreeSet<&'static str> {
+        let mut violated = BTreeSet::new();
+        for decisions in self.decisions.values() {
+            if decisions.values().flatten().collect::<BTreeSet<_>>().len() > 1 {
+                violated.insert("ac1");
+            }
+            if decisions.values().any(|own| own.len() > 1) {
+                violated.insert("ac2");
+            }
+        }
+        if self.committed_without_votes {
+            violated.insert("ac3");
+        }
+        violated
+    }
+}
+
+#[test]
+fn monitors_agree_with_disk_oracle() {
+    let mut seen = BTreeSet::new();
+    for variant in LAB.variants {
+        let mut settings = Settings::defaults(&variant.settings());
+        // Limit the workload so that the run ends quiescent.
+        settings.set("transfers", SettingValue::Number(60));
+        for seed in oracle_seeds(8) {
+            let (settings, faults) = (settings.clone(), FaultPlan::Random(seed));
+            let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
+            let spec = trial.spec().to_string();
+            let (oracle, violations) = DiskOracle::from_run(&spec, 14_000_000);
+            let from_monitors =
+                violations.iter().copied().filter(|id| ["ac1", "ac2", "ac3"].contains(id)).collect();
+            assert_eq!(oracle.violations(), from_monitors, "{spec}");
+            assert!(
+                oracle.change == 0 || violations.contains("money-conserved"),
+                "{}: {spec}",
+                oracle.change
+            );
+            seen.extend(from_monitors);
+            if oracle.change != 0 {
+                seen.insert("money-conserved");
+            }
+        }
+    }
+    assert_eq!(seen, BTreeSet::from(["ac1", "ac2", "ac3", "money-conserved"]));
+}
+
+/// A participant that aborted unilaterally acknowledges a late COMMIT without violating AC2.
+#[test]
+fn acknowledgement_is_not_a_decision() {
+    for seed in 1000..1030 {
+        let report = check_seed("impatient", seed);
+        let reversed = report.properties.iter().find(|result| result.id == "ac2");
+        assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);
+    }
+}
+
+#[test]
+fn transaction_epoch_round_trips() {
+    let variant = LAB.variant("2pc").expect("the variant should exist");
+    let mut epochs = BTreeMap::new();
+    observe("commit:2pc;r1;s1;clients=3", 6_000_000, |state, step| {
+        let Some(client) = step.node.filter(|id| id.is_client()).and_then(|id| state.world.node(id)) else {
+            return;
+        };
+        let appearance = variant.appearance(&state.world, client, Lang::En);
+        epochs.insert(appearance.epoch_label, appearance.epoch);
+    });
+    let label = |client, serial| TransactionId { client: NodeId::client(client), serial }.to_string();
+    for label in [label(1, 1), label(2, 1), label(3, 17)] {
+        assert_eq!(variant.epoch_label(epochs[&label]), label);
+    }
+    // A client's transactions have consecutive epochs.
+    assert_eq!(variant.epoch_label(epochs[&label(1, 1)] + 3_999_999_999), label(1, 4_000_000_000));
+    assert_eq!(variant.epoch_label(u64::MAX), "");
+}
+
+/// Reproduces scalar-labs/btm issue 59: the coordinator crashes after COMMIT has reached only some
+/// participants.
+#[test]
+fn restarted_coordinator_completes_partial_commit() {
+    let run = "commit:2pc;r1;s1;participants=3;clients=1;transfers=0;latency_us=10000-10000;disk_us=1000-1000;\
+               @10000do.c1.transfer.5.n2.n3.n4;@50000hold.n1-n4.2;@65000crash.n1";
+    for (spec, state) in [(format!("{run};@900000restart.n1"), "committed"), (run.to_owned(), "blocked")] {
+        let mut session = faultscope_labs::open(&spec).expect("the run spec should parse");
+        session.play_ahead(5_000_000, 100_000);
+        assert!(session.properties().iter().all(|property| !property.is_violated()), "{spec}");
+        session.seek_step(session.len());
+        let fields = session.inspect(NodeId::server(4)).expect("n4 should exist").fields;
+        let actual = fields.into_iter().find(|field| field.key == "state").map(|field| field.value);
+        assert_eq!(actual, Some(state.into()), "{spec}");
+    }
+}

@@ -1,0 +1,70 @@
+//! Tests that the experiments reproduce the measurements of serf, Prometheus and Alertmanager.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
+use faultscope_labs::detector::LAB;
+use faultscope_protocol::detector::Note;
+use faultscope_protocol::detector::monitor::{AlertKind, Message};
+
+use crate::testing::{all_series, named_series, observe, product_spec, trial_median};
+
+fn median_s(series: &TrialSeries) -> f64 {
+    trial_median(series, 9) / 1e6
+}
+
+#[test]
+fn detection_slows_with_more_simultaneous_crashes() {
+    let median_for = |name| median_s(&named_series(&LAB, "detector-accident", &[], name));
+    let medians = ["serf, 1 / 5", "serf, 3 / 5", "serf, 4 / 5"].map(median_for);
+    assert!((4.0..8.0).contains(&medians[0]) && medians[1] > 11.0 && medians[2] > 24.0, "{medians:?}");
+}
+
+#[test]
+fn only_long_outages_are_reported() {
+    for (short_outage, long_outage) in [
+        ("serf, SIGSTOP 3 s", "@10000000pause.n5;@40000000resume.n5"),
+        ("serf, SIGKILL 3 s", "@10000000crash.n5;@40000000restart.n5"),
+    ] {
+        let series = named_series(&LAB, "detector-accident", &[], short_outage);
+        assert_eq!((series.trial)(1), TrialSample::Value(0.0), "{short_outage}");
+        let mut is_reported = false;
+        observe(&product_spec(&LAB, "serf 0.9.4", 1, long_outage), 40_000_000, |_, step| {
+            let mut notes = step.notes.iter().filter_map(|note| note.get());
+            is_reported |= notes.any(|note| matches!(note, Note::Buried { peer } if peer.number() == 5));
+        });
+        assert!(is_reported, "{long_outage}");
+    }
+}
+
+#[test]
+fn detection_time_depends_on_how_target_disappears() {
+    let medians: Vec<f64> = all_series(&LAB, "detector-absence", &[]).iter().map(median_s).collect();
+    let [fires, fires_if_hung, silent, removed, deleted] = medians[..] else {
+        panic!("expected five series")
+    };
+    assert!(
+        (5.0..7.1).contains(&fires) && (fires + 0.9..fires + 1.1).contains(&fires_if_hung),
+        "{medians:?}"
+    );
+    assert!(silent < 5.1 && (5.5..10.6).contains(&removed) && deleted > 290.0, "{medians:?}");
+}
+
+#[test]
+fn pages_follow_group_timer() {
+    let series = all_series(&LAB, "detector-notice", &[]);
+    assert_eq!([0, 1].map(|index| median_s(&series[index]).round()), [30.0, 330.0]);
+    assert_eq!((series[2].trial)(1), TrialSample::Value(0.0), "a recovery of 60 s should not be paged");
+    assert!((239.0..243.0).contains(&median_s(&series[3])));
+
+    let recovery = "request_us=10000000;@10000000crash.n3;@100000000restart.n3";
+    let mut is_paged_as_down = Vec::new();
+    observe(&product_spec(&LAB, "Alertmanager 0.25", 1, recovery), 350_000_000, |_, step| {
+        for sent in &step.sent {
+            if let Some(Message::Page { firing, is_watched: true, .. }) = sent.body.get() {
+                is_paged_as_down.push(firing.contains(&(AlertKind::Down, NodeId::server(3))));
+            }
+        }
+    });
+    is_paged_as_down.dedup();
+    assert_eq!(is_paged_as_down, [true, false], "a recovery that lasts until the next flush should be paged");
+}

@@ -1,0 +1,85 @@
+//! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::run::session::Session;
+use faultscope_protocol::election::{Election, PARTICIPANT};
+use faultscope_scene::Shape;
+use faultscope_sim::Status;
+use faultscope_sim::TypedWorld;
+
+use crate::testing::{assert_shows, session_at, visit_forwards_and_backwards};
+
+fn texts(session: &Session) -> Vec<String> {
+    let options =
+        RenderOptions { width: 1_000.0, height: 560.0, now_us: session.now_us(), ..Default::default() };
+    let scene = render(session, &options);
+    let text =
+        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
+    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
+}
+
+fn assert_matches_state(session: &Session) {
+    let world: TypedWorld<'_, Election> = session.world().into();
+    let mut leaders: Vec<NodeId> = Vec::new();
+    for node in world.servers().filter(|node| node.role() == PARTICIPANT && node.status == Status::Up) {
+        let Some((machine, view)) = node.machine().and_then(|it| Some((it, it.leader_view()?))) else {
+            continue;
+        };
+        // A bully leads only once its epoch is durable.
+        if view.is_leader
+            && matches!(machine, Election::Bully(_))
+            && node.pending_writes().any(|write| write.force)
+        {
+            continue;
+        }
+        if view.is_leader {
+            leaders.push(node.id);
+            assert_shows(session, node.id, "Leader");
+        }
+        match (machine, view.leader) {
+            (Election::Bully(_), Some(leader)) if leader != node.id => {
+                assert_shows(session, node.id, &format!("follows {leader}"));
+            }
+            (Election::RandomMax(machine), _) => assert_shows(session, node.id, &machine.number.to_string()),
+            (Election::Ring(ring), _) => assert_shows(session, node.id, &format!("ID {}", ring.id / 1_000)),
+            (Election::Candidate(candidate), _) => {
+                if let Some(digits) = candidate.znode.as_ref().and_then(|name| name.rsplit('_').next()) {
+                    let number: u32 = digits.parse().expect("the znode should be sequential");
+                    assert_shows(session, node.id, &format!("#{number}"));
+                }
+            }
+            _ => {}
+        }
+    }
+    let texts = texts(session);
+    assert_eq!(texts.contains(&"Split brain".to_owned()), leaders.len() > 1, "{}", session.link());
+    if let [leader] = leaders[..] {
+        assert!(texts.contains(&format!("{leader} leads")), "{}", session.link());
+    }
+}
+
+#[test]
+fn labels_match_node_state() {
+    for spec in [
+        "election:bully;r1;s1;@300000cut.n1_n2;@1200000heal;@1500000crash.n5",
+        "election:ring;r1;s1;@500000crash.n4",
+        "election:unique-max;r1;s1;@1000cut.n1_n2;@900000crash.n3",
+        "election:znode;r1;s1;@900000pause.n3;@1900000resume.n3",
+    ] {
+        visit_forwards_and_backwards(spec, 2_500_000, assert_matches_state);
+    }
+}
+
+#[test]
+fn message_counts_match_the_formulas() {
+    let bully = "election:bully;r1;s1;start=settled;@50000crash.n5;@51000do.n1.elect";
+    for (spec, expected) in [
+        (bully, &["ELECTION ×10", "OK ×6", "COORDINATOR ×3"][..]),
+        ("election:ring;r1;s1;order=descending", &["ELECTION ×15", "ELECTED ×5"]),
+    ] {
+        let texts = texts(&session_at(spec, 500_000));
+        assert!(expected.iter().all(|count| texts.iter().any(|text| text == count)), "{spec}: {texts:?}");
+    }
+}

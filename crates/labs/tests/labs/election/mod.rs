@@ -1,0 +1,176 @@
+//! Tests that full runs reproduce the published message counts and that each property can be violated.
+
+mod diagram;
+mod experiments;
+
+use std::collections::BTreeMap;
+
+use faultscope_framework::run::session::Session;
+use faultscope_labs::election::LAB;
+use faultscope_protocol::election;
+use faultscope_protocol::election::{Election, LeaderView};
+use faultscope_sim::{Node, Payload, Property, World};
+
+use super::coordination::committed_by_disks;
+use crate::testing::{counterexample, observe, violated_invariants};
+
+fn play(spec: &str, until_us: u64) -> Session {
+    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
+    session.play_ahead(until_us, 200_000);
+    session
+}
+
+/// Returns what a running participant believes about the leader.
+fn leader_view(node: &Node) -> Option<LeaderView> {
+    node.machine::<Election>()?.leader_view()
+}
+
+fn violations(spec: &str) -> Vec<&'static str> {
+    violated_invariants(spec, 4)
+}
+
+/// Returns the number of messages sent, by message name.
+fn sent_counts(spec: &str, until_us: u64) -> BTreeMap<String, u32> {
+    let session = play(spec, until_us);
+    let mut counts = BTreeMap::new();
+    session.run().replay(1, session.len(), |_, step| {
+        for message in &step.sent {
+            *counts.entry(message.body.name().to_owned()).or_default() += 1;
+        }
+    });
+    counts
+}
+
+#[test]
+fn counterexamples_violate_only_flawed_variants() {
+    for (spec, expected) in [
+        (counterexample(&LAB, "random-max"), "one-leader-an-epoch"),
+        (counterexample(&LAB, "random-pairwise"), "one-leader-an-epoch"),
+        (counterexample(&LAB, "unique-max"), "one-leader-an-epoch"),
+        (counterexample(&LAB, "znode-same-word"), "one-leader-an-epoch"),
+        (counterexample(&LAB, "znode-herd"), "wakes-one"),
+    ] {
+        assert!(violations(spec).contains(&expected), "{spec}: {:?}", violations(spec));
+    }
+    assert_eq!(
+        violations(&counterexample(&LAB, "random-max").replace("random-max", "unique-max")),
+        [""; 0],
+        "ids should break the tie"
+    );
+    assert_eq!(violations(&counterexample(&LAB, "znode-herd").replace("znode-herd", "znode")), [""; 0]);
+}
+
+/// The classic algorithms fail outside their assumptions.
+#[test]
+fn partition_breaks_bully_and_crash_stalls_ring() {
+    let partitioned = "election:bully;r1;s1;@1000cut.n1_n2";
+    assert!(violations(partitioned).contains(&"one-leader-an-epoch"), "{:?}", violations(partitioned));
+    let crash = play("election:ring;r1;s1;@1000crash.n4", 9_000_000);
+    assert!(!crash.world().servers().filter_map(leader_view).any(|view| view.is_leader));
+}
+
+#[test]
+fn bully_message_counts_match_formulas() {
+    for nodes in [5, 10, 20] {
+        let run = |detector: u32| {
+            let base = format!("election:bully;r1;s1;participants={nodes};start=settled");
+            let counts =
+                sent_counts(&format!("{base};@50000crash.n{nodes};@51000do.n{detector}.elect"), 500_000);
+            ["ELECTION", "OK", "COORDINATOR"].map(|name| counts.get(name).copied().unwrap_or(0))
+        };
+        assert_eq!(run(1), [nodes * (nodes - 1) / 2, (nodes - 1) * (nodes - 2) / 2, nodes - 2], "{nodes}");
+        assert_eq!(run(nodes - 1), [1, 0, nodes - 2], "{nodes}");
+    }
+}
+
+#[test]
+fn ring_message_counts_match_formulas() {
+    for nodes in [5, 20, 100] {
+        for (order, hops) in [("descending", nodes * (nodes + 1) / 2), ("ascending", 2 * nodes - 1)] {
+            let spec = format!("election:ring;r1;s1;participants={nodes};order={order}");
+            let counts = sent_counts(&spec, 3_000_000);
+            assert_eq!((counts["ELECTION"], counts["ELECTED"]), (hops, nodes), "{spec}");
+        }
+    }
+}
+
+#[test]
+fn tie_probability_matches_formula() {
+    let tie_ppm = |nodes: u16, numbers: u32| {
+        let spec = format!("election:random-max;r1;s1;participants={nodes};numbers={numbers}");
+        let run = observe(&spec, 1, |_, _| {});
+        let node = run.head().world.servers().next()?;
+        LAB.variant("random-max")?.state(node)["tie_ppm"].as_u64()
+    };
+    for (nodes, numbers, ppm) in [
+        (3, 10, 145_000),
+        (3, 100, 14_950),
+        (5, 10, 233_350),
+        (5, 1_000, 2_499),
+        (10, 100, 49_254),
+        (2, 2, 500_000),
+        (4, 1, 1_000_000),
+    ] {
+        let actual = tie_ppm(nodes, numbers).expect("the probability should be computable");
+        assert!(actual.abs_diff(ppm) < 60, "n = {nodes}, M = {numbers}: {actual}");
+    }
+    assert_eq!(tie_ppm(1, 10), Some(0));
+}
+
+/// Every message of the embedded service must be listed among the lab's message kinds.
+#[test]
+fn embedded_messages_keep_their_names() {
+    let counts = sent_counts("election:znode;r1;s1", 1_000_000);
+    assert!(counts.keys().all(|name| LAB.message_kind(name).is_some()), "{counts:?}");
+    assert!(counts["Request"] > 0 && counts["Proposal"] > 0);
+    let _: fn(&Payload) -> &'static str = Payload::name;
+}
+
+/// Returns the sequence number and owner of the lowest znode that is durable on a majority of the service.
+fn lowest_durable_znode(world: &World) -> Option<(u32, String)> {
+    let servers = || world.servers().filter(|node| node.role() != election::PARTICIPANT);
+    let disks = servers().filter_map(|node| node.durable::<election::Stable>()?.service.as_ref());
+    let committed = committed_by_disks(disks.map(|disk| &disk.state).collect(), servers().count())?;
+    let names = committed.znodes.iter().filter_map(|(path, _)| path.strip_prefix("/election/"));
+    let numbered = names.filter_map(|name| Some((name.rsplit('_').next()?.parse().ok()?, name)));
+    numbered.min().map(|(number, name)| (number, name.split('.').next().unwrap_or_default().to_owned()))
+}
+
+/// Pauses candidates and coordination servers for longer than a session. Every node that considers itself
+/// leader must have owned the lowest znode, and the monitor must count each epoch once.
+#[test]
+fn every_leader_owned_lowest_durable_znode() {
+    let mut epochs = 0;
+    for seed in 0..12 {
+        let mut spec = format!("election:znode;r1;s{seed}");
+        for round in 0..4 {
+            let (node, from_ms) = ((seed + round) % 5 + 1, 900 + round * 2_300 + seed * 31);
+            let until_ms = from_ms + 700 + (seed * 7 + round) * 397 % 1_500;
+            spec += &format!(";@{from_ms}000pause.n{node};@{until_ms}000resume.n{node}");
+        }
+        let session = play(&spec, 11_000_000);
+        let (mut lowest_owners, mut leaders) = (BTreeMap::new(), BTreeMap::new());
+        session.run().replay(1, session.len(), |state, step| {
+            lowest_owners.extend(lowest_durable_znode(&state.world));
+            let node = step.node.and_then(|id| state.world.node(id));
+            if let Some((node, view)) = node.and_then(|node| Some((node, leader_view(node)?)))
+                && view.is_leader
+            {
+                leaders.insert(view.epoch - 1, node.id.to_string());
+            }
+        });
+        assert!(
+            leaders.iter().all(|(number, node)| lowest_owners.get(number) == Some(node)),
+            "{spec}: {leaders:?} {lowest_owners:?}"
+        );
+        let one_leader = &session.properties()[0];
+        assert!(!session.properties().iter().any(Property::is_violated), "{spec}");
+        assert_eq!(
+            (one_leader.id, one_leader.premise_count),
+            ("one-leader-an-epoch", leaders.len() as u64),
+            "{spec}"
+        );
+        epochs += leaders.len();
+    }
+    assert!(epochs > 20, "{epochs}");
+}

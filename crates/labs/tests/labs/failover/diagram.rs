@@ -1,0 +1,74 @@
+//! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
+
+use faultscope_framework::run::session::Session;
+use faultscope_labs::failover::LAB;
+use faultscope_protocol::failover::{Failover, SITES};
+use faultscope_sim::TypedWorld;
+
+use crate::testing::{
+    any_contains, assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards,
+};
+
+fn assert_matches_state(session: &Session) {
+    let world: TypedWorld<'_, Failover> = session.world().into();
+    let site_of = |id| match world.node(id)?.machine()? {
+        Failover::Site(site) => Some(site),
+        Failover::Witness(_) | Failover::Client(_) => None,
+    };
+    let log_of = |id| site_of(id).map(|site| &site.log).or_else(|| Some(&world.node(id)?.durable()?.log));
+    let logs = SITES.map(|id| (id, log_of(id)));
+    let end = logs.iter().filter_map(|(_, log)| Some((*log)?.end())).max().unwrap_or(0);
+    for (id, log) in logs {
+        for write in (end.saturating_sub(3)..=end).filter_map(|lsn| log?.get(lsn)?.write) {
+            assert_shows(session, id, &write.to_string());
+        }
+    }
+    for id in SITES {
+        let Some(site) = site_of(id).filter(|site| site.leading.is_none()) else { continue };
+        assert_shows(session, id, "standby");
+        let is_marked = node_labels(session, id).contains(&"out of date".to_owned());
+        assert_eq!(is_marked, site.synced != site.view.epoch, "{}", session.link());
+    }
+}
+
+#[test]
+fn labels_match_node_state() {
+    for variant in ["witness", "active-passive-async", "two-sites"] {
+        let spec = format!("failover:{variant};r1;s1;@400000cut.n1_c1;@1900000heal;@2400000crash.z2");
+        visit_forwards_and_backwards(&spec, 3_000_000, assert_matches_state);
+    }
+}
+
+#[test]
+fn lost_write_is_marked_on_both_sites_only_after_the_takeover() {
+    let mut session = session_at(counterexample(&LAB, "active-passive-async"), 2_000_000);
+    assert_shows(&session, SITES[0], "acknowledged, but lost");
+    assert_shows(&session, SITES[1], "a1 missing");
+    session.seek_time(390_000);
+    assert_shows(&session, SITES[0], "not yet replicated");
+}
+
+#[test]
+fn recovery_time_grows_until_a_client_is_served() {
+    // Returns the duration shown for each phase so far, and whether the outage is over.
+    let recovery_at = |variant: &str, site: &str, at_us: u64| {
+        let session = session_at(&format!("failover:{variant};r1;s1;@500000crash.{site}"), at_us);
+        let labels = node_labels(&session, None);
+        let duration = |phase: &str| {
+            labels
+                .iter()
+                .skip_while(|label| *label != phase)
+                .nth(1)
+                .filter(|label| label.ends_with(" s"))
+                .cloned()
+        };
+        let phases: Vec<String> =
+            ["Detect", "Decide", "Start up", "Redirect"].into_iter().filter_map(duration).collect();
+        (!any_contains(&labels, "no outage")).then(|| (phases, !any_contains(&labels, "and counting")))
+    };
+    assert_eq!(recovery_at("witness", "z1", 400_000), None);
+    assert!(matches!(recovery_at("witness", "z1", 800_000), Some((phases, false)) if phases.len() == 1));
+    let (phases, is_complete) = recovery_at("witness", "z1", 3_000_000).expect("there should be an outage");
+    assert!(is_complete && phases[0] == "0.5 s" && phases[2] == "0.3 s", "{phases:?}");
+    assert_eq!(recovery_at("active-passive-async", "z2", 3_000_000), None, "no client had to wait");
+}

@@ -1,0 +1,51 @@
+//! Tests that the diagram agrees with the nodes' state under faults, also after seeking backwards.
+
+use faultscope_core::NodeId;
+use faultscope_framework::run::session::Session;
+use faultscope_protocol::lock::Lock;
+use faultscope_sim::TypedWorld;
+
+use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
+
+fn assert_matches_state(session: &Session) {
+    let world: TypedWorld<'_, Lock> = session.world().into();
+    for node in world.nodes() {
+        match node.machine() {
+            Some(Lock::Resource(resource)) => {
+                assert_shows(session, node.id, &resource.counter.to_string());
+                let (should, lost) = (resource.acknowledged, resource.acknowledged - resource.counter);
+                let is_marked =
+                    node_labels(session, node.id).contains(&format!("should be {should}: {lost} lost"));
+                assert_eq!(is_marked, lost > 0, "{}", session.link());
+            }
+            Some(Lock::Store(store)) => {
+                let labels = node_labels(session, node.id);
+                let padlock =
+                    labels.iter().find_map(|label| label.parse::<NodeId>().ok().filter(|id| id.is_client()));
+                assert_eq!(padlock, store.lock.map(|key| key.owner.client), "{}", session.link());
+            }
+            Some(Lock::Client(client)) if client.holding.is_some() => {
+                if let Some(token) = client.token {
+                    assert_shows(session, node.id, &token.to_string());
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn labels_match_node_state() {
+    for variant in ["ttl-fenced", "ttl", "redlock", "znode", "local-mutex"] {
+        let spec = format!("lock:{variant};r1;s1;clients=2;work_us=150000;@600000pause.c1;@1500000resume.c1");
+        visit_forwards_and_backwards(&spec, 2_000_000, assert_matches_state);
+    }
+}
+
+#[test]
+fn stale_holder_and_its_rejected_write_are_marked() {
+    let spec = "lock:ttl-fenced;r1;s1;clients=2;increments=0;work_us=100000;\
+        @10000do.c1.increment;@60000pause.c1;@400000do.c2.increment;@600000resume.c1";
+    assert_shows(&session_at(spec, 450_000), NodeId::client(1), "has lost the lock");
+    assert_shows(&session_at(spec, 620_000), NodeId::server(1), "rejected: 33 < 34");
+}

@@ -1,0 +1,83 @@
+//! Tests that the diagram shows the data that the nodes hold.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::run::session::Session;
+use faultscope_protocol::mapreduce::MapReduce;
+use faultscope_scene::Shape;
+use serde_json::Value;
+
+use crate::testing::session_at;
+
+fn texts(session: &Session, (width, height): (f64, f64)) -> Vec<String> {
+    let scene = render(
+        session,
+        &RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() },
+    );
+    let text =
+        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
+    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
+}
+
+fn play(variant: &str) -> Session {
+    let spec = format!("mapreduce:{variant};r1;s1;jobs=1;latency_us=5000-5000;@255000crash.n3");
+    let mut session = faultscope_labs::open(&spec).expect("the run should open");
+    session.play_ahead(1_500_000, 100_000);
+    session
+}
+
+#[test]
+fn words_and_counts_match_node_state() {
+    for variant in ["mapreduce", "lineage"] {
+        let (mut session, mut checked) = (play(variant), 0);
+        for at_us in [1_500_000, 700_000, 400_000, 250_000] {
+            session.seek_time(at_us);
+            for size in [(860.0, 520.0), (390.0, 480.0)] {
+                let texts = texts(&session, size);
+                for state in session.world().servers().map(|node| session.variant().state(node)) {
+                    let outputs =
+                        ["words", "counts"].into_iter().filter_map(|field| state.get(field)?.as_object());
+                    let items =
+                        outputs.flat_map(|tasks| tasks.values()).filter_map(Value::as_array).flatten();
+                    for item in items.filter_map(Value::as_str) {
+                        assert!(texts.iter().any(|text| text == item), "{item} at {at_us} in {texts:?}");
+                        checked += 1;
+                    }
+                }
+            }
+        }
+        assert!(checked > 100, "{checked}");
+    }
+}
+
+#[test]
+fn map_output_is_lost_from_the_crash_until_it_is_recomputed() {
+    let mut session = play("mapreduce");
+    for (at_us, is_lost) in [(1_500_000, false), (300_000, true), (250_000, false)] {
+        session.seek_time(at_us);
+        let texts = texts(&session, (860.0, 520.0));
+        assert_eq!(texts.iter().any(|text| text == "lost with n3"), is_lost, "{at_us}: {texts:?}");
+    }
+}
+
+#[test]
+fn reassigned_task_shows_its_new_worker() {
+    // n3 is cut off after its map task, and still holds the output when the task runs again elsewhere.
+    let spec = "mapreduce:mapreduce;r1;s1;jobs=1;latency_us=5000-5000;@255000cut.n3";
+    let (mut session, mut checked) = (session_at(spec, 255_000), 0);
+    for at_us in (260_000..1_500_000).step_by(10_000) {
+        session.advance(at_us, 100_000);
+        let master = session.world().node(NodeId::server(1)).and_then(|node| node.machine());
+        let Some(MapReduce::Master(master)) = master else { panic!("the master should be up") };
+        let texts = texts(&session, (1_000.0, 560.0));
+        for (split, state) in master.maps.iter().enumerate().filter(|(_, state)| state.attempts > 1) {
+            let [attempt] = &state.runs[..] else { continue };
+            let title = format!("Map {}", split + 1);
+            let detail = texts.iter().skip_while(|text| **text != title).nth(1);
+            assert_eq!(detail, Some(&format!("on {}", attempt.worker)), "{title} at {at_us}");
+            checked += 1;
+        }
+    }
+    assert!(checked > 0);
+}

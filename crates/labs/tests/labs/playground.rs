@@ -1,0 +1,224 @@
+//! Tests that correct, flawed and broken programs get the right verdicts.
+
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::analysis::fault_level::{
+    self, DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun,
+};
+use faultscope_framework::analysis::verdict;
+use faultscope_framework::lab::Variant;
+use faultscope_framework::lab::code_setting;
+use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::session::Session;
+use faultscope_labs::playground::LAB;
+use faultscope_sim::RunSpec;
+use faultscope_testing::by_tier;
+
+fn task(id: &str) -> &'static CodingTask {
+    LAB.variant(id).and_then(Variant::coding_task).expect("the challenge should exist")
+}
+
+fn spec(id: &str, source: &str) -> RunSpec {
+    let mut spec = RunSpec::new(LAB.id, id);
+    code_setting::set(&mut spec, code_setting::encode(source).expect("the program should fit a link"));
+    spec
+}
+
+fn check(id: &str, source: &str, level: FaultLevel, seed: u64) -> LevelRun {
+    let session = Session::at_start(&LAB, &spec(id, source)).expect("the run should open");
+    let (variant, settings) = (session.variant(), session.settings().clone());
+    level.check(Trial {
+        lab: &LAB,
+        variant,
+        settings,
+        seed,
+        faults: FaultPlan::None,
+        until_us: DEFAULT_DURATION_US,
+    })
+}
+
+/// Asserts that the default seeds of a level find a violation of `property`, and returns its run.
+#[track_caller]
+fn assert_fails(id: &str, source: &str, level: FaultLevel, property: &str) -> fault_level::Violation {
+    let violation = (0..DEFAULT_SEEDS).find_map(|seed| check(id, source, level, seed).violation);
+    let violation = violation.unwrap_or_else(|| panic!("{id} should violate {property} at {level:?}"));
+    assert_eq!(violation.property_id(), property, "{id} at {level:?}");
+    violation
+}
+
+#[track_caller]
+fn assert_passes(id: &str, source: &str, level: FaultLevel, seeds: u64) {
+    for seed in 0..seeds {
+        let run = check(id, source, level, seed);
+        assert_eq!(run.violation.map(|it| it.property_id()), None, "{id} at {level:?}, seed {seed}");
+        assert!(!run.is_undecided && run.cost.successes > 0, "{id} at {level:?}, seed {seed}");
+    }
+}
+
+/// Returns a challenge's solution with one passage replaced.
+#[track_caller]
+fn mutant(id: &str, old: &str, new: &str) -> String {
+    assert!(task(id).solution.contains(old), "{id} should contain {old}");
+    task(id).solution.replace(old, new)
+}
+
+#[test]
+fn solutions_pass_every_level() {
+    for id in LAB.variants.iter().map(|variant| variant.info().id) {
+        assert_passes(id, task(id).solution, FaultLevel::None, 1);
+        assert_passes(id, task(id).solution, FaultLevel::Crashes, by_tier(1, 5, 200));
+        for level in [FaultLevel::Loss, FaultLevel::Partitions] {
+            assert_passes(id, task(id).solution, level, by_tier(0, 1, 100));
+        }
+    }
+}
+
+#[test]
+fn starters_fail_at_their_level() {
+    for (id, level, property) in [
+        ("echo", FaultLevel::None, "available"),
+        ("unique-ids", FaultLevel::Crashes, "unique"),
+        ("broadcast", FaultLevel::Loss, "delivered"),
+        ("g-counter", FaultLevel::Loss, "converges"),
+        ("leader-election", FaultLevel::Partitions, "one-leader"),
+        ("lin-kv", FaultLevel::None, "linearizable"),
+    ] {
+        assert_fails(id, task(id).starter, level, property);
+        if level != FaultLevel::None {
+            assert_passes(id, task(id).starter, FaultLevel::None, 1);
+        }
+    }
+}
+
+#[test]
+fn shrunk_failure_replays_from_its_link_and_names_the_lost_message() {
+    let shrunk = assert_fails("broadcast", task("broadcast").starter, FaultLevel::Loss, "delivered").shrink();
+    let message = fault_level::describe_failure(&LAB, "delivered", &shrunk, Lang::En);
+    assert!(message.contains("has not returned message"), "{message}");
+    let session = faultscope_labs::open(&faultscope_framework::run::link::encode_link(&shrunk.run)).unwrap();
+    let delivered = session.properties().iter().find(|property| property.id == "delivered").unwrap();
+    assert!(verdict::for_session(&session, delivered).is_violated());
+}
+
+#[test]
+fn programs_that_answer_nothing_or_only_errors_fail() {
+    let silent = "export function onMessage() {}";
+    let refusing = "export function onMessage(node, msg) { node.reply(msg, { type: 'error', code: 11 }); }";
+    for id in LAB.variants.iter().map(|variant| variant.info().id) {
+        for source in [silent, refusing] {
+            assert_fails(id, source, FaultLevel::None, if id == "lin-kv" { "progress" } else { "available" });
+        }
+    }
+}
+
+#[test]
+fn subtle_flaws_are_found() {
+    use FaultLevel::{Crashes, Loss, Partitions};
+    let fixed_leader = "export function onMessage(node, msg) { node.reply(msg, { type: 'leader_ok', term: 1, leader: 'n1' }); }";
+    assert_fails("leader-election", fixed_leader, Partitions, "failover");
+    let local_read = "if (msg.body.type === 'read') return node.reply(msg, apply(state.data, msg.body));\n  if (type === 'forward')";
+    for (id, old, new, level, property) in [
+        ("echo", "echo: msg.body.echo", "echo: 'other'", FaultLevel::None, "valid-replies"),
+        ("echo", "msg.body.type === 'echo'", "node.now() < 4000", Loss, "responsive"),
+        ("unique-ids", "${node.state.count}", "${Date.now()}", FaultLevel::None, "unique"),
+        ("unique-ids", "${node.id}-", "", FaultLevel::None, "unique"),
+        ("broadcast", "messages.filter((it) => !known.includes(it))", "messages", Loss, "integrity"),
+        ("broadcast", "if (peers.length > 0) node.setTimer('retry', RETRY_MS);", "", Partitions, "delivered"),
+        ("broadcast", "node.persist(node.state);", "", Crashes, "delivered"),
+        (
+            "g-counter",
+            "Math.max(counts[id] ?? 0, count)",
+            "(counts[id] ?? 0) + count",
+            FaultLevel::None,
+            "no-overcount",
+        ),
+        ("g-counter", "node.persist(counts[node.id]);", "", Crashes, "converges"),
+        (
+            "leader-election",
+            "2 * state.votes.length >",
+            "3 * state.votes.length >=",
+            Partitions,
+            "one-leader",
+        ),
+        ("leader-election", "node.persist({ term, votedFor });", "", Crashes, "one-leader"),
+        ("leader-election", "state.leader = msg.src;", "", FaultLevel::None, "failover"),
+        ("lin-kv", "if (type === 'forward')", local_read, FaultLevel::None, "linearizable"),
+        ("lin-kv", "data[key] !== from", "true", FaultLevel::None, "linearizable"),
+        ("lin-kv", "node.persist({ term, votedFor, log });", "", Crashes, "linearizable"),
+    ] {
+        assert_fails(id, &mutant(id, old, new), level, property);
+    }
+}
+
+#[test]
+fn errors_name_node_line_and_step() {
+    for (source, expected) in [
+        ("\nexport function onMessage( {", "n1 stopped in init (node.js:2) at step 1. SyntaxError"),
+        (
+            "export function onMessage(node, msg) {\n\n  msg.a.b;\n}",
+            "stopped in onMessage (node.js:3) at step ",
+        ),
+    ] {
+        let shrunk = assert_fails("echo", source, FaultLevel::None, "no-errors").shrink();
+        let message = fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        assert!(message.contains(expected), "{message}");
+    }
+}
+
+#[test]
+fn error_in_the_topology_handler_is_not_blamed_on_init() {
+    let source = "export function onMessage(node, msg) { msg.body.missing.n1; }";
+    let shrunk = assert_fails("broadcast", source, FaultLevel::None, "no-errors").shrink();
+    assert!(fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En).contains("in onMessage"));
+}
+
+#[test]
+fn message_storm_is_stopped() {
+    let source = "export function onMessage(node) { for (const id of node.nodeIds) node.send(id, { type: 'storm' }); }";
+    let mut session = Session::open(&LAB, &spec("echo", source)).unwrap();
+    assert!(session.advance(3_000_000, 200_000), "the run should stay short");
+    assert!(session.properties().iter().any(|property| property.id == "no-errors" && property.is_violated()));
+}
+
+#[test]
+fn module_variables_survive_seeking_and_branching() {
+    let source = "let count = 0;
+        export function onMessage(node, msg) { node.state.count = ++count; node.reply(msg, { type: 'generate_ok', id: node.id + count }); }";
+    let mut session = Session::open(&LAB, &spec("unique-ids", source)).unwrap();
+    let states = |session: &Session| {
+        session.world().servers().map(|node| session.variant().state(node)).collect::<Vec<_>>()
+    };
+    session.seek_time(1_000_000);
+    let earlier = states(&session);
+    session.seek_time(1_900_000);
+    assert_ne!(states(&session), earlier);
+    session.seek_time(1_000_000);
+    assert_eq!(states(&session), earlier);
+
+    session.apply_action(faultscope_sim::Action::parse("do.c1.generate.n1").unwrap()).unwrap();
+    session.advance(3_000_000, 10_000);
+    let replayed = faultscope_labs::open(&session.link()).unwrap();
+    assert_eq!(replayed.world().fingerprint(), session.world().fingerprint());
+    assert_eq!(states(&replayed), states(&session));
+    assert!(!session.properties().iter().any(faultscope_sim::Property::is_violated));
+}
+
+/// Links name the starter and the solution, so changing them, the workload or the interpreter changes old runs.
+#[test]
+fn runs_are_unchanged() {
+    for (id, fingerprints) in [
+        ("echo", ["46505c07b6bf677d", "20658c7b4577ab1e"]),
+        ("unique-ids", ["5ab6832e8a01c2c7", "40fdb212a8ae64dc"]),
+        ("broadcast", ["095b15e74deb3f72", "e634e59eae4c391b"]),
+        ("g-counter", ["8b266bff1e233485", "612d1f51fe36477b"]),
+        ("leader-election", ["6b418f1d0fa64fbe", "2bd1b9d3df965a5a"]),
+        ("lin-kv", ["0df4b34378faf191", "009446c22c8008ac"]),
+    ] {
+        for (code, expected) in ["starter", "solution"].into_iter().zip(fingerprints) {
+            let link = format!("playground:{id};r1;s7;code={code};@700000crash.n1;@900000restart.n1");
+            let mut session = faultscope_labs::open(&link).unwrap();
+            session.advance(2_000_000, 10_000);
+            assert_eq!(format!("{:016x}", session.world().fingerprint()), expected, "{link}");
+        }
+    }
+}

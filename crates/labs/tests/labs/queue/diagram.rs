@@ -1,0 +1,103 @@
+//! Tests that the diagrams of the log and of the work queue agree with the nodes' states.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::run::session::Session;
+use faultscope_protocol::queue::Queue;
+use faultscope_scene::Shape;
+use faultscope_sim::TypedWorld;
+use serde_json::Value;
+
+use crate::testing::{assert_shows, node_labels, session_at, visit_forwards_and_backwards};
+
+fn state(session: &Session, id: NodeId) -> Value {
+    Value::Object(session.variant().state(session.world().node(id).expect("the node should exist")))
+}
+
+#[test]
+fn logs_totals_and_lag_match_the_nodes() {
+    let spec = "queue:eligible-leader-replicas;r1;s1;@200000crash.c2;@400000crash.n2;@900000restart.c2;\
+        @1000000restart.n2";
+    let mut lags = 0;
+    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+        let consumer = state(session, NodeId::client(2));
+        assert_shows(session, NodeId::client(2), &format!("Total {}", consumer["sum"].as_u64().unwrap_or(0)));
+        for id in (2..=4).map(NodeId::server) {
+            let broker = state(session, id);
+            if broker["role"] != "leader" {
+                continue;
+            }
+            let log = broker["log"].as_array().expect("a leader should have a log");
+            for record in log.iter().rev().take(3).filter_map(Value::as_str) {
+                assert_shows(session, id, record);
+            }
+            let committed = state(session, NodeId::server(1))["offsets"]["0"].as_u64();
+            if let (Some(offset), Value::Null) = (committed, &consumer["role"]) {
+                let high_watermark =
+                    broker["high_watermark"].as_u64().expect("a leader has a high watermark");
+                assert_shows(session, id, &format!("group: lag {}", high_watermark - offset));
+                lags += 1;
+            }
+        }
+    });
+    assert!(lags > 0, "no sample fell while the consumer was down");
+}
+
+#[test]
+fn lost_record_is_marked_at_the_new_leader() {
+    let mut session = session_at(
+        "queue:acks-1;r1;s1;sends=0;consumers=0;latency_us=2000-2000;@50000cut.n2.n3_n4;@60000do.c1.send.1.1;\
+         @70000crash.n2;@100000heal",
+        1_000_000,
+    );
+    assert_shows(&session, NodeId::server(3), "a1 acknowledged but lost");
+    session.seek_time(69_000);
+    assert!(node_labels(&session, NodeId::server(3)).iter().all(|label| !label.contains("a1")));
+}
+
+#[test]
+fn work_queue_matches_the_nodes() {
+    let spec = "queue:work-queue;r1;s1;work_us=100000;@300000crash.n2;@900000restart.n2";
+    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+        let broker = state(session, NodeId::server(1));
+        let queue = broker["queue"].as_array().expect("the broker should have a queue");
+        assert_shows(session, NodeId::server(1), &format!("{} queued", queue.len()));
+        queue.iter().take(5).for_each(|value| assert_shows(session, NodeId::server(1), &value.to_string()));
+        let worker = state(session, NodeId::server(3));
+        assert_shows(session, NodeId::server(3), &format!("{} done", worker["processed"]));
+    });
+}
+
+#[test]
+fn auto_acknowledged_messages_are_lost_with_their_worker() {
+    let spec = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;@50000do.c1.publish.7.3;\
+        @60000crash.n2";
+    let session = session_at(spec, 70_000);
+    for label in ["Lost without being processed", "7", "8", "9"] {
+        assert_shows(&session, NodeId::server(1), label);
+    }
+}
+
+#[test]
+fn small_diagrams_show_each_partitions_offset() {
+    let session = session_at("queue:acks-all;r1;s1;partitions=2;consumers=2", 1_500_000);
+    let world: TypedWorld<'_, Queue> = session.world().into();
+    for (width, height) in [(346.0, 400.0), (420.0, 300.0), (390.0, 480.0)] {
+        let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
+        let scene = render(&session, &options);
+        for partition in world.params().expect("the run should have a broker").all_partitions() {
+            let offset = world.clients().find_map(|node| {
+                let Queue::Consumer(consumer) = node.machine()? else { return None };
+                let position = *consumer.owned.get(&partition)?;
+                let batch = consumer.batch.as_ref().filter(|batch| batch.partition == partition);
+                Some(batch.and_then(|batch| batch.records.front()).map_or(position, |(offset, _)| *offset))
+            });
+            let offset = offset.expect("a consumer should own the partition");
+            let label = format!("offset {offset}");
+            let is_label =
+                |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.contains(&label));
+            assert!(scene.marks().any(|mark| is_label(&mark.shape)), "{label} at {width} × {height}");
+        }
+    }
+}

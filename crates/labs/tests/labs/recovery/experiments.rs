@@ -1,0 +1,25 @@
+//! Tests the experiments against their formulas.
+
+use faultscope_labs::recovery::LAB;
+
+use crate::testing::{all_series, reference_value, trial_mean};
+
+/// Young's interval wastes the least time, and the amounts roughly match his formula.
+#[test]
+fn youngs_interval_minimizes_waste() {
+    let mut means = Vec::new();
+    for series in all_series(&LAB, "recovery-interval", &[]) {
+        let (mean, expected) = (trial_mean(&series, 60), reference_value(&series));
+        assert!((mean - expected).abs() < 0.25 * expected, "{}: {mean} {expected}", series.name);
+        means.push(mean);
+    }
+    assert!(means[2] < means[0] && means[2] < means[4], "{means:?}");
+}
+
+#[test]
+fn response_latency_matches_formula() {
+    for series in all_series(&LAB, "recovery-answer", &[]) {
+        let (mean, expected) = (trial_mean(&series, 300), reference_value(&series));
+        assert!((mean - expected).abs() < 0.05 * expected + 10.0, "{}: {mean} {expected}", series.name);
+    }
+}

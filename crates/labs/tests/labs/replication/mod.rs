@@ -1,0 +1,257 @@
+//! Tests that each property can fail, and that the correct variants survive the flawed variants'
+//! counterexamples.
+
+mod experiments;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultscope_core::NodeId;
+use faultscope_labs::replication::LAB;
+use faultscope_protocol::replication::{Message, Reply, Stable, Write};
+use faultscope_sim::{MonitorStatus, Step, StepKind, World};
+use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
+use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
+
+use crate::testing::{
+    all_series, assert_only_flawed_variants_fail, assert_shows, counterexample, node_labels, observe,
+    oracle_trials, random_trial, session_at, violated_properties, violations_of,
+    visit_forwards_and_backwards,
+};
+
+#[test]
+fn counterexamples_violate_only_flawed_variants() {
+    assert_only_flawed_variants_fail(
+        "quorum-ack",
+        14,
+        &[
+            (counterexample(&LAB, "async"), "async", "acknowledged-survive"),
+            (counterexample(&LAB, "semi-sync"), "semi-sync", "acknowledged-survive"),
+            (counterexample(&LAB, "no-fencing"), "no-fencing", "one-writer"),
+            (counterexample(&LAB, "pull-copy"), "pull-copy", "caught-up"),
+        ],
+    );
+}
+
+/// With one standby confirming and one consulted, the sets need not intersect, and the variant's constraint
+/// reports this.
+#[test]
+fn disjoint_quorums_lose_a_write_and_violate_assumptions() {
+    let run = |ask: u64| {
+        format!(
+            "replication:quorum-ack;r1;s1;clients=1;operations=0;ask={ask};@100000cut.n1.n3;@100001do.c1.write;\
+             @200000cut.n2.n4;@200001crash.n1;@2000000heal;@2000001restart.n1"
+        )
+    };
+    for (ask, violated) in [(1, vec!["acknowledged-survive"]), (2, Vec::new())] {
+        assert_eq!(violated_properties(&run(ask), 8), violated, "{ask}");
+        let session = faultscope_labs::open(&run(ask)).expect("the run spec should parse");
+        let overlap = session
+            .variant()
+            .setting_constraints()
+            .first()
+            .expect("the variant should have a setting constraint");
+        assert_eq!((overlap.holds)(session.settings()), violated.is_empty());
+    }
+}
+
+/// An oracle built from disk contents and messages, sharing no code with the monitors.
+#[derive(Default)]
+struct DiskOracle {
+    /// The acknowledged writes, in order.
+    acked: Vec<Write>,
+    /// Every `(epoch, primary)` pair that a primary has persisted.
+    primaries: BTreeSet<(u32, NodeId)>,
+    latest: Option<(u32, NodeId)>,
+    /// The servers that acknowledged writes in each epoch.
+    writers: BTreeMap<u32, BTreeSet<NodeId>>,
+    violated: BTreeSet<&'static str>,
+}
+
+impl DiskOracle {
+    fn observe(&mut self, world: &World, step: &Step) {
+        let Some(node) = step.node.and_then(|id| world.node(id)) else { return };
+        let reply =
+            step.body.as_ref().filter(|_| step.kind == StepKind::Reply).and_then(|body| body.get::<Reply>());
+        if let Some(&Reply::Written { write }) = reply {
+            self.acked.push(write);
+            let latest = self.latest.and_then(|(_, id)| world.node(id)?.durable::<Stable>());
+            if latest.is_some_and(|disk| !has_write(disk, write)) {
+                self.violated.insert("acknowledged-survive");
+            }
+        }
+        let Some(disk) = node.durable::<Stable>().filter(|_| !node.id.is_client()) else { return };
+        let acknowledges = |body: &Message| matches!(body, Message::Written { is_local: false, .. });
+        if step.sent.iter().filter_map(|sent| sent.body.get::<Message>()).any(acknowledges) {
+            self.writers.entry(disk.epoch).or_default().insert(node.id);
+        }
+        let leads = disk.primary == Some(node.id) && self.primaries.insert((disk.epoch, node.id));
+        if leads && self.latest.is_none_or(|(epoch, _)| epoch <= disk.epoch) {
+            self.latest = Some((disk.epoch, node.id));
+            if self.acked.iter().any(|write| !has_write(disk, *write)) {
+                self.violated.insert("acknowledged-survive");
+            }
+        }
+        if self.writers.values().any(|writers| writers.len() > 1) {
+            self.violated.insert("one-writer");
+        }
+    }
+}
+
+fn has_write(disk: &Stable, write: Write) -> bool {
+    disk.log.iter().any(|(_, record)| record.write == Some(write))
+}
+
+#[test]
+fn verdicts_match_disk_oracle() {
+    let mut seen = BTreeSet::new();
+    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+        let spec = trial.spec().to_string();
+        let mut oracle = DiskOracle::default();
+        let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
+        assert!(oracle.acked.len() > 20, "{spec}");
+        for id in ["acknowledged-survive", "one-writer"] {
+            let is_violated = violations_of(&run).contains(id);
+            // The oracle misses a server that accepts a write and crashes before acknowledging it.
+            let oracle_may_miss = id == "one-writer" && is_violated;
+            assert!(
+                oracle.violated.contains(id) == is_violated || oracle_may_miss,
+                "{id} {is_violated}: {spec}"
+            );
+        }
+        seen.extend(oracle.violated);
+    }
+    assert_eq!(seen, BTreeSet::from(["acknowledged-survive", "one-writer"]));
+}
+
+/// Runs Stateright's linearizability checker over all writes, completed or not, and the reads served by the
+/// latest primary. Returns the verdict and the number of such reads.
+fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
+    let mut session = faultscope_labs::open(spec).expect("the run spec should parse");
+    session.play_ahead(until_us, u64::MAX);
+    let mut rows = BTreeMap::new();
+    let (mut oracle, mut invoked, mut served, mut reads) =
+        (DiskOracle::default(), BTreeSet::new(), BTreeSet::new(), 0);
+    session.run().replay(1, session.len(), |state, step| {
+        oracle.observe(&state.world, step);
+        let Some(node) = step.node else { return };
+        let row = rows.entry(node).or_insert_with(|| LinearizabilityTester::new(Register(None)));
+        // Each write gets its own thread because it may never return. Reads share one.
+        for message in step.sent.iter().filter_map(|sent| sent.body.get::<Message>()) {
+            match *message {
+                Message::Write { write } if invoked.insert(write) => {
+                    row.on_invoke(write.serial, RegisterOp::Write(Some(write)))
+                        .expect("the thread should be unused");
+                }
+                Message::Row { op, write } if oracle.latest.is_some_and(|(_, primary)| primary == node) => {
+                    served.insert((op, write));
+                }
+                _ => {}
+            }
+        }
+        match (step.op, step.body.as_ref().and_then(|body| body.get::<Reply>())) {
+            (_, Some(Reply::Written { write })) => {
+                row.on_return(write.serial, RegisterRet::WriteOk)
+                    .expect("the write should have been invoked");
+            }
+            (Some(op), Some(&Reply::Found { write, .. })) if served.contains(&(op, write)) => {
+                reads += 1;
+                row.on_invret(0, RegisterOp::Read, RegisterRet::ReadOk(write))
+                    .expect("no read should be pending");
+            }
+            _ => {}
+        }
+    });
+    (rows.values().all(LinearizabilityTester::is_consistent), reads)
+}
+
+#[test]
+fn primary_reads_verdict_matches_stateright() {
+    let variant = LAB.variant("sync").expect("the variant should exist");
+    let mut all_reads = 0;
+    for seed in 0..12 {
+        let trial = random_trial(&LAB, variant, seed, 6_000_000);
+        let result = trial.evaluate();
+        let (is_linearizable, reads) = check_with_stateright(&result.run.to_string(), trial.until_us);
+        assert!(is_linearizable && result.violations().next().is_none(), "{}", result.run);
+        all_reads += reads;
+    }
+    assert!(all_reads > 50, "{all_reads}");
+
+    let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
+    let lost = format!("{}{reads_later}", counterexample(&LAB, "async"));
+    assert_eq!(check_with_stateright(&lost, 4_000_000), (false, 1));
+    assert!(violated_properties(&lost, 4).contains(&"primary-reads"));
+    // The property's documented exception does occur: a cancelled write is read and then lost.
+    let cancelled = lost
+        .replace("async", "sync")
+        .replace(";@400000", ";@330000do.c1.cancel;@360000do.c1.read.n1;@400000");
+    assert_eq!(check_with_stateright(&cancelled, 4_000_000), (false, 2));
+    assert!(!violated_properties(&cancelled, 4).contains(&"primary-reads"));
+}
+
+/// Trials measure the lag without using the formula.
+#[test]
+fn lag_matches_formula() {
+    for line in all_series(&LAB, "replica-lag", &[]) {
+        let Some(reference) = line.statistics[0].reference else { continue };
+        let samples: Vec<f64> = (0..3).filter_map(|seed| (line.trial)(seed).lower_bound()).collect();
+        // Lag is a whole number of records.
+        let is_near = |sample: &f64| (sample - reference.value).abs() <= 1.0;
+        assert!(samples.len() == 3 && samples.iter().all(is_near), "{}: {samples:?}", line.name);
+    }
+}
+
+#[test]
+fn diagram_shows_each_log_and_its_lag() {
+    let spec = "replication:async;r1;s1;clients=1;@300000cut.n1.n3;@900000heal;@1200000crash.n2";
+    let mut lags = 0;
+    visit_forwards_and_backwards(spec, 1_500_000, |session| {
+        let state = |number| {
+            session
+                .variant()
+                .state(session.world().node(NodeId::server(number)).expect("the server should exist"))
+        };
+        let (primary, standby) = (state(1), state(3));
+        for record in primary["log"].as_array().into_iter().flatten().rev().take(3) {
+            assert_shows(session, NodeId::server(1), record.as_str().expect("a record should be a label"));
+        }
+        let lag = primary["end"].as_u64().unwrap_or(0) - standby["end"].as_u64().unwrap_or(0);
+        if lag > 0 {
+            assert_shows(session, NodeId::server(3), &format!("{lag} behind"));
+            lags += 1;
+        }
+    });
+    assert!(lags > 0, "no sample fell during the partition");
+}
+
+#[test]
+fn history_has_the_write_that_the_monitor_reports_lost() {
+    for spec in
+        [counterexample(&LAB, "async"), counterexample(&LAB, "semi-sync"), counterexample(&LAB, "no-fencing")]
+    {
+        let mut session = session_at(spec, 3_000_000);
+        let property = session.properties().iter().find(|property| property.id == "acknowledged-survive");
+        let Some(&MonitorStatus::Triggered { step: violation, .. }) =
+            property.map(|property| &property.status)
+        else {
+            panic!("no write is lost in {spec}");
+        };
+        let last = session.step();
+        session.seek_step(violation);
+        loop {
+            // The lost writes are drawn just before their caption.
+            let labels = node_labels(&session, None);
+            let before = labels.iter().rev().skip_while(|label| *label != "Acknowledged but lost:").skip(1);
+            let is_write = |label: &&String| matches!(label.as_bytes(), [b'a'..=b'z', b'0'..=b'9', ..]);
+            assert_eq!(
+                before.take_while(is_write).collect::<Vec<_>>(),
+                ["a1"],
+                "{}: {labels:?}",
+                session.link()
+            );
+            if session.step() >= last || !session.step_forward() {
+                break;
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Tests that the figures in the diagram agree with the nodes' state, and that it stays legible.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::render::diagram::render;
+use faultscope_framework::run::session::Session;
+use faultscope_labs::ring::LAB;
+use faultscope_protocol::ring::KEY_NAMES;
+use faultscope_scene::{HitTarget, Scene, Shape, out_of_view};
+
+use super::play;
+
+fn scene(session: &Session, (width, height): (f64, f64), lang: Lang) -> Scene {
+    render(
+        session,
+        &RenderOptions { width, height, lang, now_us: session.now_us(), ..RenderOptions::default() },
+    )
+}
+
+fn at(spec: &str, at_us: u64) -> Session {
+    let mut session = play(spec, at_us);
+    session.seek_time(at_us);
+    session
+}
+
+fn texts(session: &Session) -> Vec<String> {
+    texts_at(session, (860.0, 520.0))
+}
+
+fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
+    let scene = scene(session, size, Lang::En);
+    let text =
+        |shape: &Shape| if let Shape::Text(text) = shape { Some(text.content.to_string()) } else { None };
+    scene.marks().filter_map(|mark| text(&mark.shape)).collect()
+}
+
+#[test]
+fn moved_count_stays_after_the_join_and_old_servers_keep_their_places() {
+    let mut session = play(LAB.opening, 2_000_000);
+    let mut places = Vec::new();
+    for (at_us, figure, caption) in
+        [(2_000_000, "3 of 12", "keys moved"), (100_000, "12", "keys on 3 servers")]
+    {
+        session.seek_time(at_us);
+        let texts = texts(&session);
+        for expected in [figure, caption].into_iter().chain(KEY_NAMES) {
+            assert!(texts.iter().any(|text| text == expected), "{expected} in {texts:?}");
+        }
+        let scene = scene(&session, (860.0, 520.0), Lang::En);
+        places.push([1, 2, 3].map(|number| scene.body_of(HitTarget::Node(NodeId::server(number).code()))));
+    }
+    assert_eq!(places[0], places[1]);
+}
+
+#[test]
+fn loads_match_node_state() {
+    for variant in ["ring", "jump", "mod-n"] {
+        let spec = format!(
+            "ring:{variant};r1;s1;keys=300;join_after_us=400000;leave_after_us=2500000;\
+             @450000crash.n3;@700000restart.n3"
+        );
+        let mut session = play(&spec, 4_500_000);
+        for at_us in [4_500_000, 2_400_000, 300_000] {
+            session.seek_time(at_us);
+            let texts = texts(&session);
+            let states: Vec<_> =
+                session.world().servers().map(|node| session.variant().state(node)).collect();
+            for count in
+                states.iter().filter_map(|state| state["primary"].as_u64()).filter(|&count| count > 0)
+            {
+                let shown = [format_thousands(count), format!("{count} keys")];
+                assert!(
+                    texts.iter().any(|text| shown.contains(text)),
+                    "{count} at {at_us} of {spec}: {texts:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn lookup_names_the_server_that_stores_the_key() {
+    let mut session = play(&format!("{};look_up=fox", LAB.opening), 2_000_000);
+    for (at_us, remark) in [(2_000_000, "“fox” belongs to cache-4"), (100_000, "“fox” belongs to cache-3")]
+    {
+        session.seek_time(at_us);
+        assert!(texts(&session).iter().any(|text| text == remark), "{remark}");
+    }
+}
+
+#[test]
+fn crowded_diagrams_have_no_overlap_or_clipping() {
+    let joins: String =
+        (9..=12).map(|number| format!(";@1000join.n{number};@1000do.n{number}.join")).collect();
+    let small = "keys=16;key_names=words;server_names=hosts;look_up=a+rather+long+key;join_after_us=1000";
+    let runs = [
+        LAB.opening.to_owned(),
+        format!("ring:ring;r1;s1;virtual_nodes=1;{small}{joins}"),
+        format!("ring:ring;r1;s1;compare=mod-n;{small}{joins}"),
+        format!("ring:ring;r1;s1;compare=mod-n;keys=200;virtual_nodes=200{joins}"),
+        format!("ring:slots;r1;s1;{small}{joins}"),
+        format!("ring:rendezvous;r1;s1;{small}"),
+    ];
+    for spec in runs {
+        let mut session = play(&spec, 1_200_000);
+        for at_us in [1_200_000, 260_000, 40_000] {
+            session.seek_time(at_us);
+            for size in [(1_200.0, 520.0), (570.0, 440.0), (540.0, 320.0), (390.0, 480.0), (344.0, 320.0)] {
+                for lang in Lang::ALL {
+                    let scene = scene(&session, size, lang);
+                    let context = format!("{spec} at {at_us}, {size:?} {lang:?}");
+                    assert_eq!((scene.hidden_texts, out_of_view(&scene)), (0, Vec::new()), "{context}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn lookup_keeps_case_and_punctuation() {
+    let session = at(&format!("{};look_up=_0046_ox_003a_1", LAB.opening), 100_000);
+    assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
+}
+
+#[test]
+fn ring_shares_even_out_with_virtual_nodes() {
+    let shares = |count: u32| {
+        let spec = LAB.opening.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
+        let texts = texts(&at(&spec, 2_000_000));
+        let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
+        let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
+        (low.parse::<u32>().unwrap(), high.parse::<u32>().unwrap())
+    };
+    let (few, many) = (shares(2), shares(200));
+    assert!(few.0 < many.0 && many.0 <= 25 && 25 <= many.1 && many.1 < few.1, "{few:?} {many:?}");
+}
+
+#[test]
+fn small_diagrams_show_key_counts_and_names() {
+    for spec in [LAB.opening, "ring:ring;r1;s1;leave_after_us=0"] {
+        let session = at(spec, 2_400_000);
+        // A 346-pixel embed, and the two views of a phone in landscape.
+        for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
+            let texts = texts_at(&session, size);
+            for node in session.world().servers() {
+                let count = format_thousands(session.variant().state(node)["primary"].as_u64().unwrap());
+                let prefix = if spec == LAB.opening { "cache-" } else { "n" };
+                let expected = format!("{prefix}{}: {count}", node.id.number());
+                assert!(texts.iter().any(|text| text.starts_with(&expected)), "{expected} in {texts:?}");
+            }
+            for name in KEY_NAMES.into_iter().filter(|_| spec == LAB.opening) {
+                assert!(texts.iter().any(|text| text == name), "{name} at {size:?}");
+            }
+        }
+    }
+}

@@ -1,0 +1,277 @@
+//! Tests of the `ring` command-line tool, including owners recorded from real products.
+
+use faultscope_labs::ring::LAB;
+use serde_json::Value;
+
+use crate::testing::tool_output;
+
+fn run_tool(args: &str, files: &[(&str, &str)]) -> Result<String, String> {
+    tool_output(&LAB, &args.split_whitespace().collect::<Vec<_>>(), |path| {
+        let found = files.iter().find(|(name, _)| *name == path);
+        found.map(|(_, text)| (*text).to_owned()).ok_or_else(|| format!("{path}: not found"))
+    })
+}
+
+const NODES: (&str, &str) = ("nodes", "a\nb\r\n\nc\n");
+const MORE: (&str, &str) = ("more", "a\nb\nc\nd\n");
+const KEYS: (&str, &str) = ("keys", "0\n1\n2\n3\n4\n5\n");
+
+#[test]
+fn mod_n_places_keys_in_list_order() {
+    let output = run_tool("--algo mod-n --nodes nodes --keys=keys --json", &[NODES, KEYS]);
+    let expected = r#"{"owner":{"0":"a","1":"b","2":"c","3":"a","4":"b","5":"c"}}"#;
+    assert_eq!(output.as_deref().map(str::trim), Ok(expected));
+}
+
+#[test]
+fn keys_move_only_to_the_new_node() {
+    let keys: String = (0..500).map(|key| format!("key-{key}\n")).collect();
+    let files = [NODES, MORE, ("keys", keys.as_str())];
+    for algorithm in ["ring", "ketama", "jump", "rendezvous"] {
+        let result =
+            run_tool(&format!("--algo {algorithm} --nodes nodes --keys keys --then more --json"), &files);
+        let output: Value = serde_json::from_str(&result.expect("the tool should succeed")).expect("JSON");
+        let moved = output["moved"].as_object().expect("the field should be an object");
+        assert!(!moved.is_empty() && moved.len() < 300, "{algorithm}: {}", moved.len());
+        assert!(moved.values().all(|change| change["to"] == "d"), "{algorithm}");
+        assert!(moved.iter().all(|(key, change)| output["owner"][key] == change["from"]), "{algorithm}");
+    }
+}
+
+#[test]
+fn text_output_reports_moves() {
+    let output = run_tool("--algo mod-n --nodes nodes --keys keys --then more", &[NODES, MORE, KEYS]);
+    let output = output.expect("the tool should succeed");
+    assert!(output.contains("3\ta\td\n") && output.ends_with("# 3 of 6 keys moved\n"), "{output}");
+}
+
+/// The expected owners were recorded from libketama.
+#[test]
+fn weighted_owners_match_libketama() {
+    let servers = "\u{feff}#------ Server -------\t-Mem-#\r\n#255.255.255.255:65535\t66666#\n10.0.1.1:11211\t600\n\
+        10.0.1.2:11211\t300\n10.0.1.3:11211\t200\n10.0.1.4:11211\t350\n10.0.1.5:11211\t1000\n\
+        10.0.1.6:11211\t800\n10.0.1.7:11211  950\n10.0.1.8:11211\t100\n";
+    let owners = [(0, 1), (1, 7), (2, 1), (3, 5), (4, 6), (5, 7), (6, 3), (7, 7), (8, 7), (9, 5), (999, 7)];
+    let keys: String = owners.iter().map(|(key, _)| format!("user:{key}\n")).collect();
+    let output =
+        run_tool("--algo ketama --nodes servers --keys keys", &[("servers", servers), ("keys", &keys)]);
+    let output = output.expect("the tool should succeed");
+    for (key, owner) in owners {
+        assert!(output.contains(&format!("user:{key}\t10.0.1.{owner}:11211\n")), "{key}: {output}");
+    }
+    assert!(!output.contains("Server") && !output.contains("255"), "{output}");
+}
+
+/// The expected owners were recorded from nutcracker 0.5.0 with self-identifying servers.
+#[test]
+fn owners_match_nutcracker() {
+    let keys = [
+        "user:0", "user:1", "user:2", "user:3", "user:4", "user:5", "user:6", "user:7", "alpha", "键",
+        "Zürich",
+    ];
+    let even = "- 127.0.0.1:11211:1\n- 127.0.0.2:11211:1\n- 127.0.0.3:22122:1\n- 127.0.0.4:22122:1\n";
+    let weighted = "127.0.0.1:11211:600\n127.0.0.2:11211:300\n127.0.0.3:22122:200\n127.0.0.4:22122:1000\n";
+    for (servers, hash, owners) in [
+        (even, "md5", [1, 1, 1, 2, 2, 1, 2, 3, 2, 1, 3]),
+        (even, "fnv1a_64", [3, 3, 3, 3, 3, 3, 3, 3, 1, 4, 4]),
+        (even, "fnv1_64", [3, 3, 3, 3, 3, 3, 3, 3, 2, 1, 3]),
+        (even, "fnv1a_32", [1, 4, 1, 4, 1, 3, 1, 2, 4, 3, 1]),
+        (even, "fnv1_32", [1, 1, 1, 1, 1, 1, 1, 1, 2, 4, 3]),
+        (even, "crc32", [1; 11]),
+        (even, "crc32a", [3, 1, 3, 4, 2, 3, 3, 2, 4, 3, 3]),
+        (weighted, "md5", [1, 4, 1, 4, 1, 1, 2, 4, 4, 1, 4]),
+        (weighted, "fnv1a_64", [4, 4, 4, 4, 4, 4, 4, 4, 1, 4, 4]),
+        (weighted, "fnv1a_32", [4, 4, 1, 4, 4, 3, 1, 2, 4, 2, 1]),
+        (weighted, "crc32a", [4, 1, 4, 4, 2, 3, 4, 2, 4, 3, 3]),
+    ] {
+        let args = format!("--algo ketama --as nutcracker --hash {hash} --nodes nodes --keys keys");
+        let output = run_tool(&args, &[("nodes", servers), ("keys", &keys.join("\n"))])
+            .expect("the tool should succeed");
+        for (key, owner) in keys.iter().zip(owners) {
+            let line = format!("{key}\t127.0.0.{owner}:");
+            assert!(output.lines().any(|it| it.starts_with(&line)), "{hash} {line}: {output}");
+        }
+    }
+    // The default hash does not mix: of 1,000 numbered keys, one server gets half and another none.
+    let numbered: Vec<String> = (0..1000).map(|key| format!("key-{key}")).collect();
+    let files = [("nodes", even), ("keys", &numbered.join("\n"))];
+    let output = run_tool("--algo ketama --as nutcracker --nodes nodes --keys keys", &files)
+        .expect("the tool should succeed");
+    for line in ["1:11211: 130", "2:11211: 360", "3:22122: 510", "4:22122: 0"] {
+        assert!(output.contains(&format!("# 127.0.0.{line} keys")), "{line}: {output}");
+    }
+}
+
+/// The output of `CLUSTER NODES` after Redis 7.0.15 rebalanced from three masters to four.
+const CLUSTER_NODES: &str = "\
+11d6a9787e67a0e6010e4cb3dc598d56e99e9d37 127.0.0.1:17302@27302 master - 0 1798191385531 2 connected 6827-10922
+cf79ab87f20c4504d8f7b649c6124723c41ac839 127.0.0.1:17303@27303 master - 0 1798191387566 3 connected 12288-16383
+1173029ae995d1cfdeae2e061353e0a6f238c779 127.0.0.1:17304@27304 master - 0 1798191386549 4 connected 0-1364 5461-6826 10923-12287
+7820bbbff44f6c9c4ca13fa0cc0638ffb4254a65 127.0.0.1:17301@27301 myself,master - 0 1798191385000 1 connected 1365-5460
+";
+
+fn redis_nodes(numbers: &[u32]) -> String {
+    numbers.iter().map(|number| format!("127.0.0.1:1730{number}\n")).collect()
+}
+
+/// Returns the last digit of each key's owner in `column`, where 1 is before the change and 2 after it.
+fn owner_digits(args: &str, files: &[(&str, &str)], keys: &[&str], column: usize) -> String {
+    let list = keys.join("\n");
+    let output = run_tool(&format!("{args} --keys keys"), &[files, &[("keys", &list)]].concat())
+        .expect("the tool should succeed");
+    let rows: Vec<Vec<&str>> = output.lines().map(|line| line.split('\t').collect()).collect();
+    keys.iter().filter_map(|key| rows.iter().find(|row| row[0] == *key)?[column].chars().last()).collect()
+}
+
+/// The expected owners were recorded from Redis 7.0.15.
+#[test]
+fn slot_owners_match_redis() {
+    let (three, four) = (redis_nodes(&[1, 2, 3]), redis_nodes(&[1, 2, 3, 4]));
+    let extra = format!(
+        "{CLUSTER_NODES}{} 10.0.0.9:1@2 slave - 0 0 1 connected\nvars currentEpoch 4",
+        "a".repeat(40)
+    )
+    .replace("6827-10922", "6827-10921 10922 [7000->-cf79]");
+    let files = [("three", &*three), ("four", &four), ("table", CLUSTER_NODES), ("extra", &extra)];
+    let keys = ["user:0", "user:1", "user:12", "user:13", "user:16", "user:17"];
+    for (args, column, owners) in [
+        ("three", 1, "321111"),
+        ("three --then four", 2, "324141"),
+        ("three --then table", 2, "324141"),
+        ("table", 1, "324141"),
+        ("extra --then four", 2, "324141"),
+    ] {
+        assert_eq!(
+            owner_digits(&format!("--algo slots --nodes {args}"), &files, &keys, column),
+            owners,
+            "{args}"
+        );
+    }
+    let tagged = [
+        "a{}b}",
+        "cart{}{42}",
+        "two words",
+        "x{a}{b}",
+        "{user:7}:cart",
+        "{{deep}}",
+        "{}",
+        "{}x}",
+        "{}{x}",
+        "订单{42}",
+    ];
+    assert_eq!(owner_digits("--algo slots --nodes three", &files, &tagged, 1), "3213123212");
+}
+
+const POOL: &str = "pool:\n  listen: 127.0.0.1:17320\n  hash: fnv1a_64\n  hash_tag: \"{}\"\n  \
+    distribution: ketama\n  redis: true\n  servers:\n";
+
+/// The expected owners were recorded from nutcracker 0.5.0.
+#[test]
+fn pool_files_and_hash_tags_match_nutcracker() {
+    let servers: String = (1..=4).map(|n| format!("   - 127.0.0.1:1731{n}:1 shard-{n}\n")).collect();
+    let pool = format!("{POOL}{servers}");
+    let two = format!("{pool}plain:\n  servers:\n{servers}");
+    let files = [("servers", &*servers), ("pool", &pool), ("two", &two)];
+    let keys =
+        ["cart:{ann}", "cart:{bob}", "cart:{dmitri}", "profile:{ann}", "profile:{bob}", "profile:{eve}"];
+    for (args, owners) in [
+        ("servers", "241411"),
+        ("two --pool plain", "241411"),
+        ("servers --hash-tag {}", "214213"),
+        ("pool", "214213"),
+        ("two --pool pool", "214213"),
+    ] {
+        let args = format!("--algo ketama --as nutcracker --nodes {args}");
+        assert_eq!(owner_digits(&args, &files, &keys, 1), owners, "{args}");
+    }
+    for (text, options, part) in [
+        (two, "", "several pools (pool, plain)"),
+        (pool.clone(), "--pool pol", "did you mean “pool”?"),
+        (pool.clone(), "--hash md5", "omit --hash"),
+        (pool.replace("ketama", "modula"), "", "“distribution: modula” is not supported"),
+        (pool.replace("fnv1a_64", "murmur"), "", "unknown hash “murmur”"),
+        (pool.replace("\"{}\"", "\"{\""), "", "invalid hash tag"),
+        (pool.replace("\"{}\"", "\"{"), "", "invalid YAML"),
+        (pool.replace(":1 shard-2", ""), "", "server 2: expected a server"),
+    ] {
+        let args = format!("--algo ketama --as nutcracker --nodes pool --keys keys {options}");
+        let error = run_tool(&args, &[("pool", &text), KEYS]).expect_err(part);
+        assert!(error.contains(part), "{error}");
+    }
+}
+
+#[test]
+fn comments_and_bom_are_ignored() {
+    let files = [("nodes", "\u{feff}# mine\na\n#b\nc\n"), ("keys", "\u{feff}0\n# two of them\n\\#1\n")];
+    let output =
+        run_tool("--algo mod-n --nodes nodes --keys keys --json", &files).expect("the tool should succeed");
+    let output: Value = serde_json::from_str(&output).expect("JSON");
+    let owners = output["owner"].as_object().expect("the field should be an object");
+    assert_eq!(owners.keys().collect::<Vec<_>>(), ["#1", "0"]);
+    assert_eq!(owners["0"], "a");
+}
+
+#[test]
+fn invalid_lists_are_rejected_with_line_numbers() {
+    let error_for = |algorithm: &str, nodes: &str, keys: &str| {
+        let args = format!("--algo {algorithm} --nodes nodes --keys keys");
+        run_tool(&args, &[("nodes", nodes), ("keys", keys)]).expect_err(nodes)
+    };
+    for (algorithm, nodes, keys, part) in [
+        ("ring", "a 1\nb 2", "0", "nodes:1: --algo ring does not support weights"),
+        ("ketama", "a 1\nb", "0", "nodes:2: give weights for all servers or for none"),
+        ("ketama", "a 1\nb 0", "0", "nodes:2: invalid weight"),
+        ("ketama", "a 1 # first", "0", "nodes:1: invalid weight"),
+        ("ketama", "a:11211:1", "0", "nodes:1: separate the weight with a space"),
+        ("ring", "[\"a\", \"b\"]", "0", "nodes:1: expected one name per line"),
+        ("ring", "hosts:\n - a:1", "0", "nodes:2: expected one name per line"),
+        ("ring", "servers:\n - a:1", "0", "nodes: this is a nutcracker config"),
+        ("ring", CLUSTER_NODES, "0", "use --algo slots"),
+        ("slots", &CLUSTER_NODES.replace("0-1364", "1-1364"), "0", "nodes: no master owns slot 0"),
+        ("slots", &CLUSTER_NODES.replace("0-1364", "0-1365"), "0", "nodes:4: another master already owns"),
+        ("slots", &CLUSTER_NODES.replace("16383", "16384"), "0", "nodes:2: invalid slot range"),
+        ("ring", "a\nb\u{1}", "0", "nodes:2: unexpected control character"),
+        ("ring", "a", "0\ta", "keys:1: unexpected tab"),
+        ("ring", "a", "0\n#1", "keys:2: ambiguous “#”"),
+        ("ring", "a", "# none", "keys: no key"),
+    ] {
+        let error = error_for(algorithm, nodes, keys);
+        assert!(error.contains(part) && !error.contains('\n'), "{nodes:?} {keys:?}: {error}");
+    }
+}
+
+#[test]
+fn errors_are_single_lines() {
+    let files = [NODES, KEYS, ("empty", "\n"), ("twice", "a\nb\na")];
+    for (args, part) in [
+        ("", "--algo is missing"),
+        ("--algo rng --nodes nodes --keys keys", "unknown algorithm “rng”; did you mean “ring”?"),
+        ("--algo ring --keys keys", "--nodes is missing"),
+        ("--algo ring --nodes gone --keys keys", "gone: not found"),
+        ("--algo ring --nodes empty --keys keys", "empty: no node"),
+        ("--algo ring --nodes twice --keys keys", "twice:3: duplicate node “a”"),
+        ("--algo ring --nodes nodes --keys keys --jsn", "unknown argument “--jsn”; did you mean “--json”?"),
+        ("--algo ring --nodes nodes --keys", "--keys needs a value"),
+        ("--algo ring --algo ring", "--algo was given more than once"),
+        ("--algo ring --virtual-nodes 0 --nodes nodes --keys keys", "--virtual-nodes 0: expected 1..4096"),
+        (
+            "--algo ketama --virtual-nodes 3 --nodes nodes --keys keys",
+            "--virtual-nodes has no effect with --algo ketama",
+        ),
+        ("--algo ring --as nutcracker --nodes nodes --keys keys", "--as nutcracker requires --algo ketama"),
+        (
+            "--algo ketama --hash md5 --nodes nodes --keys keys",
+            "--hash has no effect without --as nutcracker",
+        ),
+        ("--algo ketama --as nutcracker --hash md4 --nodes nodes --keys keys", "did you mean “md5”?"),
+        (
+            "--algo ketama --as nutcracker --nodes nodes --keys keys",
+            "nodes:1: expected a server in nutcracker's format",
+        ),
+        ("--algo ring --bound 110 --nodes nodes --keys keys", "--bound has no effect with --algo ring"),
+        ("--algo ring --hashed --nodes nodes --keys keys", "--hashed has no effect with --algo ring"),
+    ] {
+        let error = run_tool(args, &files).expect_err(args);
+        assert!(error.contains(part) && !error.contains('\n'), "{args}: {error}");
+    }
+}
