@@ -531,7 +531,8 @@ fn not_found_requires_a_miss_from_every_replica() {
 fn dead_nodes_are_excluded_from_reads_writes_and_transfers() {
     let params = Params { members: 5, replication_factor: 3, ..small_params(Algorithm::Ring) };
     let mut cluster = Cluster::for_ring(params, 1, 5, 0);
-    for node in [n(3), n(4)] {
+    // The latest removal goes first.
+    for node in [n(4), n(3)] {
         cluster.crash(node);
         cluster.command(n(1), Command::Remove { node });
     }
