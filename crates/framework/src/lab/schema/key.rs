@@ -40,7 +40,7 @@ pub struct SettingStrings {
 ///
 /// Neither does reading a setting as another type:
 ///
-/// ```compile_fail,E0277
+/// ```compile_fail,E0308
 /// # use faultscope_framework::lab::schema::{Settings, engine};
 /// # let settings = Settings::defaults(&[engine::ZONES.schema()]);
 /// let zones: u16 = settings.read(engine::LATENCY_US);
