@@ -54,7 +54,7 @@ impl LabModel for CommitModel {
                 5_000..25_000,
                 setting::THINK_US,
                 settings.read(setting::TRANSFERS),
-                move |params, _, _, env| random_transfer(participants as u32, params, env),
+                move |params, _, _, env| random_transfer(participants.into(), params, env),
             )),
             parse_command,
         };
