@@ -10,11 +10,13 @@ use super::tree::SourceTree;
 pub(crate) const LABS_DIR: &str = "crates/labs/src/";
 
 const CATALOGUE: &str = "crates/labs/src/catalogue.rs";
+/// The lab that new labs are copied from.
+const EXAMPLE_DIR: &str = "crates/framework/src/examples/ball/";
 const PROTOCOLS_DIR: &str = "crates/protocol/src/";
 
 /// The modules that every lab has besides its `mod.rs`. Each is a file or a folder.
 const REQUIRED_MODULES: [&str; 5] = ["assumptions", "model", "properties", "strings", "view"];
-/// The other modules that a lab may have. Only the playground keeps its `protocol` in the lab.
+/// The other modules that a lab may have. Only the playground and the example contain their `protocol`.
 const OPTIONAL_MODULES: [&str; 3] = ["experiments", "protocol", "query"];
 /// The file that implements each of a lab's traits.
 const TRAIT_FILES: [(&str, &str); 3] =
@@ -29,7 +31,7 @@ pub(crate) fn lab_names(tree: &SourceTree) -> Vec<&str> {
 
 /// Returns the paths that this check is configured with.
 pub(super) fn configured_paths() -> Vec<String> {
-    vec![CATALOGUE.to_owned(), PROTOCOLS_DIR.to_owned()]
+    vec![CATALOGUE.to_owned(), EXAMPLE_DIR.to_owned(), PROTOCOLS_DIR.to_owned()]
 }
 
 /// Finds unregistered labs and unused protocols.
@@ -41,9 +43,13 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
 
 /// Finds labs that depart from the layout in `docs/adding-a-lab.md`, or that use a view outside it.
 pub(crate) fn check_layout(tree: &SourceTree) -> Vec<Finding> {
-    let mut findings = view_imports(tree);
+    let mut findings = view_imports(tree, LABS_DIR);
     for lab in lab_names(tree) {
         check_folder(tree, &format!("{LABS_DIR}{lab}/"), &mut findings);
+    }
+    if tree.rust_files_in(EXAMPLE_DIR).next().is_some() {
+        findings.extend(view_imports(tree, EXAMPLE_DIR));
+        check_folder(tree, EXAMPLE_DIR, &mut findings);
     }
     findings
 }
@@ -88,10 +94,10 @@ fn check_folder(tree: &SourceTree, folder: &str, findings: &mut Vec<Finding>) {
 }
 
 /// Finds uses of a view by anything but a view or the `mod.rs` that declares it.
-fn view_imports(tree: &SourceTree) -> Vec<Finding> {
+fn view_imports(tree: &SourceTree, folder: &str) -> Vec<Finding> {
     let is_view = |path: &str| path.contains("/view/") || path.ends_with("/view.rs");
     let mut findings = Vec::new();
-    for (file, targets) in import_graph(tree, LABS_DIR).into_iter().filter(|(file, _)| !is_view(file)) {
+    for (file, targets) in import_graph(tree, folder).into_iter().filter(|(file, _)| !is_view(file)) {
         findings.extend(targets.into_iter().filter(|target| is_view(target)).map(|target| {
             Finding::new(file, 1, format!("only a view may use {target}: move what both need to query.rs"))
         }));

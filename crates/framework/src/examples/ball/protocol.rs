@@ -1,0 +1,104 @@
+//! The protocol: a player holds the ball for a while and then throws it to the next. In a real lab, this file
+//! belongs in the protocol crate.
+
+use faultscope_core::{Effects, Input, Protocol, Uninhabited};
+use serde::Serialize;
+
+/// A player's state, which is also its durable state.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) struct Player {
+    /// The sequence number of the last throw caught, used to discard duplicates.
+    pub(super) caught: u64,
+    /// Whether this player believes that it has the ball.
+    pub(super) has_ball: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Message {
+    Ball { number: u64 },
+    Thanks { number: u64 },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) struct Throw;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) enum Note {
+    Caught { number: u64 },
+}
+
+/// The protocol's timing parameters, in microseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub(super) struct Params {
+    pub(super) hold_us: u64,
+    pub(super) retry_timeout_us: Option<u64>,
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        if self.is_reply() { "Thanks" } else { "Ball" }
+    }
+    fn is_reply(&self) -> bool {
+        matches!(self, Self::Thanks { .. })
+    }
+}
+
+impl faultscope_core::Timer for Throw {
+    fn name(&self) -> &'static str {
+        "throw"
+    }
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        "caught"
+    }
+}
+
+impl Protocol for Player {
+    type Message = Message;
+    type Timer = Throw;
+    type Command = Uninhabited;
+    type Reply = Uninhabited;
+    type Note = Note;
+    type Params = Params;
+    type Stable = Self;
+
+    fn boot(stable: Self, fx: &mut Effects<'_, Self>) -> Self {
+        let is_first = stable.caught == 0 && fx.node_config().servers.first() == Some(&fx.id());
+        let player = Self { has_ball: stable.has_ball || is_first, ..stable };
+        if player.has_ball {
+            fx.set_timer(Throw, fx.params().hold_us);
+        }
+        player
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match input {
+            Input::Message { from, body: Message::Ball { number } } => {
+                if number > self.caught {
+                    *self = Self { caught: number, has_ball: true };
+                    fx.persist_forced(self.clone());
+                    fx.note(Note::Caught { number });
+                    fx.set_timer(Throw, fx.params().hold_us);
+                }
+                fx.send(from, Message::Thanks { number });
+            }
+            Input::Message { body: Message::Thanks { number }, .. } if number == self.caught + 1 => {
+                self.has_ball = false;
+                fx.cancel_timer(Throw);
+                fx.persist_lazily(self.clone());
+            }
+            Input::Message { .. } => {}
+            Input::Timer(Throw) => {
+                let servers = &fx.node_config().servers;
+                let index = servers.iter().position(|&id| id == fx.id()).map_or(0, |index| index + 1);
+                fx.send(servers[index % servers.len()], Message::Ball { number: self.caught + 1 });
+                if let Some(timeout_us) = fx.params().retry_timeout_us {
+                    fx.set_timer(Throw, timeout_us);
+                }
+            }
+            Input::Command { body, .. } => match body {},
+        }
+    }
+}

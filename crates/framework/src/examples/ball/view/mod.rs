@@ -1,0 +1,47 @@
+//! The view, which keeps the default diagram: a circle of discs. Colour identifies the lap.
+
+mod fields;
+
+use super::model::BallModel;
+use super::protocol::Player;
+use super::{Node, World, strings};
+use crate::lab::appearance::{NodeAppearance, Outline};
+use crate::lab::i18n::Lang;
+use crate::lab::view::{Formatters, LabView, StateFn};
+
+impl LabView for BallModel {
+    type History = ();
+
+    const FORMATTERS: Formatters<Player> = Formatters::without_commands(strings::message, strings::note);
+    const STATE: StateFn<Player> = fields::state;
+    const EPOCH_LABEL: fn(u64) -> String = |epoch| format!("R{epoch}");
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let Some(player) = node.machine() else { return NodeAppearance::default() };
+        let epoch = round(world, player.caught);
+        let (outline, role) = if player.has_ball {
+            (Outline::Thick, strings::HAS_THE_BALL.get(lang))
+        } else {
+            (Outline::Plain, "")
+        };
+        let role = role.to_owned();
+        NodeAppearance {
+            epoch,
+            epoch_label: Self::EPOCH_LABEL(epoch),
+            outline,
+            role,
+            timer_arc: Some("throw"),
+            ..NodeAppearance::default()
+        }
+    }
+
+    fn timeline_epoch(&self, world: World<'_>) -> u64 {
+        let caught = world.servers().filter_map(Node::machine).map(|player| player.caught);
+        round(world, caught.max().unwrap_or(0))
+    }
+}
+
+/// Returns the one-based lap number.
+fn round(world: World<'_>, caught: u64) -> u64 {
+    caught / world.servers().count().max(1) as u64 + 1
+}

@@ -1,0 +1,39 @@
+//! The view, which varies the nodes' colours and outlines as a real lab does.
+
+mod fields;
+
+use faultscope_core::Message;
+
+use super::model::LargeClusterModel;
+use super::protocol::BenchNode;
+use super::{Node, World};
+use crate::lab::appearance::{NodeAppearance, Outline};
+use crate::lab::i18n::Lang;
+use crate::lab::view::{Formatters, LabView, StateFn};
+
+impl LabView for LargeClusterModel {
+    type History = ();
+
+    const FORMATTERS: Formatters<BenchNode> = Formatters::<BenchNode>::without_commands(
+        |message, _| message.name().to_owned(),
+        |note, _| match *note {},
+    );
+    const STATE: StateFn<BenchNode> = fields::state;
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, _: Lang) -> NodeAppearance {
+        let received = node.machine().map_or(0, |state| state.received);
+        let outline = match node.id.number() % 50 {
+            0 => Outline::Thick,
+            1 => Outline::Tentative,
+            _ => Outline::Plain,
+        };
+        let epoch = received / 16;
+        NodeAppearance {
+            epoch,
+            epoch_label: format!("T{epoch}"),
+            outline,
+            timer_arc: Some("beat"),
+            ..NodeAppearance::default()
+        }
+    }
+}
