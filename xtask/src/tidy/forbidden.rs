@@ -1,4 +1,4 @@
-//! Forbids stubs, ignored tests, sleeps, machine-specific paths and target-specific code.
+//! Forbids stubs, ignored tests, sleeps, machine-specific paths, target-specific code and unchecked names.
 
 use super::Finding;
 use super::tokens::starts_with_pattern;
@@ -35,6 +35,9 @@ const TARGET_CFGS: [&str; 4] = [
 /// load every lab, and runs the sandbox on the browser's WebAssembly engine.
 const TARGET_SPECIFIC_DIRS: [&str; 2] = ["crates/labs/src/", "crates/sandbox/src/"];
 
+/// The directories whose property ids, evidence, stall reasons and cited rules must all be checked by the compiler.
+const CHECKED_NAME_DIRS: [&str; 2] = ["crates/labs/src/", "crates/protocol/src/"];
+
 /// Finds forbidden code and text.
 pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -45,6 +48,12 @@ pub(crate) fn check(tree: &SourceTree) -> Vec<Finding> {
                 FORBIDDEN_CODE.iter().filter(|(pattern, _)| starts_with_pattern(&tokens[index..], pattern))
             {
                 findings.push(Finding::new(file.path, token.line, *reason));
+            }
+            if CHECKED_NAME_DIRS.iter().any(|dir| file.path.starts_with(dir))
+                && starts_with_pattern(&tokens[index..], ": : unchecked")
+            {
+                let message = "unchecked name: use what the catalogue generates, or `cite!` for rules";
+                findings.push(Finding::new(file.path, token.line, message));
             }
             let is_target_cfg =
                 || TARGET_CFGS.iter().any(|pattern| starts_with_pattern(&tokens[index..], pattern));
@@ -100,6 +109,13 @@ mod tests {
             assert_eq!(flagged_lines("crates/labs/src/a.rs", &code), [0; 0], "{code}");
         }
         assert_eq!(flagged_lines("a.rs", "if cfg!(target_family = \"wasm\") {}"), [0; 0]);
+    }
+
+    #[test]
+    fn detects_unchecked_names_in_labs() {
+        let code = "PropertyId::unchecked(\"fair\")";
+        assert_eq!(flagged_lines("crates/labs/src/a.rs", code), [1]);
+        assert_eq!(flagged_lines("crates/labs/tests/a.rs", code), [0; 0]);
     }
 
     #[test]
