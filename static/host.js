@@ -31,11 +31,20 @@
     }
   };
 
+  // Requests `url` now, to answer the next `fetchText(path)` if it succeeds. Returns a function that cancels this.
+  const prefetchedFiles = new Map();
+  const prefetchText = (path, url) => {
+    prefetchedFiles.set(path, fetch(url).catch(() => undefined));
+    return () => prefetchedFiles.delete(path);
+  };
+
   // Returns the text of a file that is inlined in the page or served alongside it.
   const fetchText = async (path) => {
     const inlineFiles = inlineText('files');
     if (inlineFiles) return JSON.parse(inlineFiles)[path] ?? Promise.reject(new Error(`${path}: not in this file`));
-    const response = await fetch(path);
+    const prefetched = await prefetchedFiles.get(path);
+    prefetchedFiles.delete(path);
+    const response = prefetched?.ok ? prefetched : await fetch(path);
     if (!response.ok) throw new Error(`${path}: ${response.status}`);
     return response.text();
   };
@@ -104,7 +113,7 @@
   });
   const notifyStarted = () => dispatchEvent(new Event('faultscope-started'));
   globalThis.faultscopeHost = {
-    spawnWorker, fetchText, loadInterpreter, loadEditor, svgToPng, waitForIdle, waitForShell, notifyStarted,
+    spawnWorker, prefetchText, fetchText, loadInterpreter, loadEditor, svgToPng, waitForIdle, waitForShell, notifyStarted,
   };
 
   // Enables offline use. A waiting update activates once this page has loaded, unless another page still uses the old

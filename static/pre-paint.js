@@ -19,6 +19,7 @@
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
+  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = ''; // See src/state/progress.rs.
   if (isEmbedded) root.dataset.embed = params;
   if (parent !== window) root.dataset.framed = '';
   const lesson = params.get('lesson') || params.get('story'); // `story` is an alias.

@@ -10,6 +10,16 @@
     document.querySelector('.shell .hero').before(summary);
   }
   const { dataset } = document.documentElement;
+  // A first frame is shown where the diagram will be, so lay out the shell as src/pages/lab/layout.rs does.
+  if (dataset.firstFrame) {
+    const main = document.querySelector('.shell main');
+    const text = main.querySelectorAll('.linked-lab, .search-box');
+    const isSmall = matchMedia('(max-width: 760px), (max-height: 640px)').matches;
+    main.className = `layout${dataset.inspect === undefined ? ' view-learn compact' : ''}${isSmall ? ' small' : ''}`;
+    main.innerHTML = '<div class="lesson-pane"></div><div class="diagram"></div><div class="time-pane"></div>';
+    main.firstChild.append(...text);
+    main.parentNode.classList.remove('home-page');
+  }
   if (dataset.start === 'run') dataset.start = 'lab';
 
   // Prefetch this URL's chunks while the main module downloads. `static/chunk-loader.js` consumes the responses.

@@ -21,6 +21,7 @@ mod explain;
 mod exports;
 mod faults;
 mod fingerprints;
+mod first_frames;
 mod harness;
 mod history;
 mod home;
@@ -73,6 +74,7 @@ fn main() -> std::process::ExitCode {
         explain::CHECKS,
         faults::CHECKS,
         fingerprints::CHECKS,
+        first_frames::CHECKS,
         history::CHECKS,
         home::CHECKS,
         keyboard::CHECKS,

@@ -21,9 +21,17 @@ pub(crate) struct FeaturedRun {
     pub(crate) lab: String,
     pub(crate) title: Bilingual,
     pub(crate) lead: Bilingual,
-    spec: String,
+    pub(crate) spec: String,
     from_ms: String,
     until_ms: String,
+}
+
+impl FeaturedRun {
+    /// Returns the virtual time that the home page shows first.
+    pub(crate) fn middle_us(&self) -> Result<u64> {
+        let parse_us = |ms: &str| ms.parse::<u64>().map(|ms| ms * 1_000).context(SOURCE);
+        Ok(u64::midpoint(parse_us(&self.from_ms)?, parse_us(&self.until_ms)?))
+    }
 }
 
 /// Reads the featured runs.

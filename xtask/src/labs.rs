@@ -1,4 +1,4 @@
-//! Gets the lab list, search index and poster images from the CLI, so that xtask need not link any lab.
+//! Gets the lab list, search index and pictures from the CLI, so that xtask need not link any lab.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -7,6 +7,7 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use serde::Deserialize;
 
+use crate::postprocess::first_frames::FirstFrames;
 use crate::tools::{self, Priority};
 use crate::{console, workspace};
 
@@ -35,6 +36,7 @@ pub(crate) struct GeneratedContent {
     pub(crate) search_index: String,
     /// The WebAssembly module of the JavaScript interpreter.
     pub(crate) interpreter: Vec<u8>,
+    pub(crate) first_frames: FirstFrames,
     /// The file name and SVG source of each poster.
     posters: Vec<(String, String)>,
 }
@@ -178,6 +180,7 @@ impl GeneratedContent {
                 posters.push((format!("{id}.{extension}"), svg));
             }
         }
+        let first_frames = FirstFrames::render(cli, &labs)?;
         labs.retain(|lab| !lab.runs_user_code);
         let file = cli.path().with_file_name("quickjs.wasm");
         console::run(Command::new(cli.path()).arg("interpreter").arg(&file))?;
@@ -185,12 +188,14 @@ impl GeneratedContent {
             labs,
             search_index: cli.run(&["search", "--index"])?,
             interpreter: fs::read(file)?,
+            first_frames,
             posters,
         })
     }
 
-    /// Writes the posters, such as `posters/LAB.dark.svg`, which show the first frame of each lab's preview.
-    pub(crate) fn write_posters(&self, site: &Path) -> Result<()> {
+    /// Writes the shell's first frames, and the posters, such as `posters/LAB.dark.svg`, which show each lab's preview.
+    pub(crate) fn write_pictures(&self, site: &Path) -> Result<()> {
+        self.first_frames.write(site)?;
         let folder = site.join("posters");
         fs::create_dir_all(&folder)?;
         for (name, svg) in &self.posters {

@@ -1,7 +1,7 @@
 //! Post-processes a built site. Trunk runs this through `cargo xtask postprocess` (see `Trunk.toml`).
 //!
 //! - Bundles each lab's lessons into one file, which the app fetches on demand.
-//! - Merges the style sheets, minifies scripts and lists the labs in the static shell.
+//! - Merges the style sheets, minifies scripts and lists the labs and their first frames in the static shell.
 //! - Appends a content hash (`?v=`) to asset URLs, so that browsers can cache them indefinitely without
 //!   mixing versions. File names stay fixed because the worker loads the app's script and shares its compiled
 //!   WebAssembly. Only `index.html` needs revalidation, which static hosts do by default.
@@ -13,6 +13,7 @@ mod course;
 pub(crate) mod csp;
 pub(crate) mod css;
 mod embed;
+pub(crate) mod first_frames;
 mod glossary;
 pub(crate) mod html;
 pub(crate) mod minify_js;
@@ -47,7 +48,7 @@ pub(crate) fn run() -> Result<()> {
     let page = fs::read_to_string(site.join("index.html"))?;
     let generated = GeneratedContent::load(&Cli::build_unoptimized(Priority::Normal)?)?;
     finish_site(&site, &page, mode, Some(&generated))?;
-    generated.write_posters(&site)
+    generated.write_pictures(&site)
 }
 
 /// Runs every post-processing step and writes `index.html`.
@@ -68,9 +69,9 @@ pub(crate) fn finish_site(
         let minified = minify_js::minify(&fs::read_to_string(&path)?);
         fs::write(&path, minified)?;
     }
-    if let Some(GeneratedContent { labs, search_index, interpreter, .. }) = generated {
+    if let Some(GeneratedContent { labs, search_index, interpreter, first_frames, .. }) = generated {
         playground::write(site, interpreter)?;
-        page = shell::with_labs(&page, labs)?;
+        page = first_frames.with_index(&shell::with_labs(&page, labs)?)?;
         embed::add_lab_titles(site, labs)?;
         fs::write(site.join(SEARCH_INDEX_FILE), search_index)?;
     }
@@ -176,11 +177,16 @@ fn version_asset_url(page: &str, name: &str, content: &[u8]) -> String {
     })
 }
 
-/// Returns a file's URL with the CRC-32 of its contents as the version.
+/// Returns a file's URL with its version.
 fn versioned_url(name: &str, content: &[u8]) -> String {
+    format!("./{name}?v={}", version(content))
+}
+
+/// Returns the CRC-32 of `content` in hexadecimal.
+fn version(content: &[u8]) -> String {
     let mut checksum = Crc::new();
     checksum.update(content);
-    format!("./{name}?v={:08x}", checksum.sum())
+    format!("{:08x}", checksum.sum())
 }
 
 #[cfg(test)]

@@ -90,7 +90,7 @@ impl CompiledApp {
             single_file::write(site, &unsplit_dir)?;
             fs::remove_dir_all(unsplit_dir)?;
         }
-        generated.map_or(Ok(()), |generated| generated.write_posters(site))
+        generated.map_or(Ok(()), |generated| generated.write_pictures(site))
     }
 
     /// Writes the unsplit module and its script. They are cached next to the linked module, so that a change to

@@ -1,7 +1,8 @@
 //! `cargo xtask sizes`: reports raw and compressed file sizes, and checks the transfer budgets for the home
 //! page, a lab and an embed before it is clicked.
 //!
-//! The single-file build duplicates the site, so it is not measured.
+//! The single-file build duplicates the site, so it is not measured. Nor are the first frames, which the app does not
+//! wait for.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -13,7 +14,7 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 
 use crate::dist::single_file;
-use crate::postprocess::html;
+use crate::postprocess::{first_frames, html};
 use crate::site::APP_NAME;
 use crate::{brotli, chunks, workspace};
 
@@ -67,7 +68,7 @@ pub(crate) fn run() -> Result<()> {
     let mut rows = Vec::new();
     for file in workspace::list_files(&dist)? {
         let name = file.to_string_lossy().replace('\\', "/");
-        if FileKind::from_name(&name) != FileKind::SingleFile {
+        if FileKind::from_name(&name) != FileKind::SingleFile && !file.starts_with(first_frames::FOLDER) {
             rows.push((name, measure(&dist.join(file))?));
         }
     }

@@ -59,6 +59,13 @@ pub(crate) enum Command {
         /// File to write the WebAssembly module to.
         file: String,
     },
+    /// Print the frames that the web app shows while it loads.
+    #[command(hide = true)]
+    FirstFrames {
+        /// A run that the home page features, and the virtual time of its frame.
+        #[arg(value_name = "TIME=RUN", value_parser = parse_featured_run)]
+        featured: Vec<(u64, String)>,
+    },
     /// Run a lab-specific tool.
     #[command(external_subcommand)]
     Tool(Vec<String>),
@@ -651,6 +658,12 @@ fn parse_u64(text: &str) -> Result<u64, String> {
 
 fn parse_u32(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| "expected a non-negative integer, such as 7".to_owned())
+}
+
+/// Parses `TIME=RUN` into microseconds and a run spec.
+fn parse_featured_run(text: &str) -> Result<(u64, String), String> {
+    let run = text.split_once('=').and_then(|(time, run)| Some((parse_duration_us(time)?, run.to_owned())));
+    run.ok_or_else(|| "expected a time and a run spec, such as 200ms=LAB:VARIANT".to_owned())
 }
 
 /// Parses faults per second into faults per 1,000 seconds.

@@ -11,6 +11,7 @@ mod check;
 mod error;
 mod experiment;
 mod explore;
+mod first_frames;
 mod glossary;
 mod grade;
 mod history;
@@ -66,6 +67,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
         Command::Interpreter { file } => program::write_interpreter(file),
+        Command::FirstFrames { featured } => first_frames::execute(featured, out),
         Command::Tool(args) => tools::run(args, out),
     }
 }

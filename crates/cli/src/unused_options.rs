@@ -28,7 +28,8 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             (&["variant", "set", "node", "seed", "until"] as &[_], args.run, "without --run".to_owned()),
             (&["theme"], args.svg.is_some(), "without --svg".to_owned()),
         ],
-        Command::Grade(_)
+        Command::FirstFrames { .. }
+        | Command::Grade(_)
         | Command::Interpreter { .. }
         | Command::Labs(_)
         | Command::Search(_)

@@ -6,13 +6,12 @@ use std::rc::Rc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::LegendSymbol;
+use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::Session;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Shape, Style};
+use faultscope_scene::{HitTarget, Scene};
 
 /// The opacity of the lines in the space-time diagram that are not highlighted.
 const DIMMED_OPACITY: f32 = 0.2;
-/// The distance from a node or message to the middle of its outline, in pixels.
-const OUTLINE_OFFSET_PX: f64 = 4.0;
 
 /// The item to highlight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -88,14 +87,7 @@ impl ResolvedHighlight {
                 .map(|flight| HitTarget::Message(flight.id))
         });
         for target in nodes.chain(messages) {
-            let Some(body) = scene.body_of(target) else { continue };
-            let is_box = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
-            let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
-            let outline = body.inflated(OUTLINE_OFFSET_PX);
-            let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
-            // The outline lies under labels, so that it covers no text.
-            let style = Style::stroke(ColorToken::Accent, 7.0).faded(0.45);
-            scene.pen(Layer::Links, HitTarget::None).rect(outline, corner, style);
+            diagram::outline(scene, target);
         }
     }
 

@@ -61,6 +61,7 @@ pub(crate) struct DiagramCanvas {
     /// The canvas element.
     pub(crate) node: NodeRef,
     painter: RefCell<Option<Painter>>,
+    has_painted: Cell<bool>,
     size: Cell<(f64, f64)>,
     scale: Cell<f64>,
     is_presentation: Cell<bool>,
@@ -108,6 +109,11 @@ impl DiagramCanvas {
         self.size.get()
     }
 
+    /// Returns whether anything has been painted.
+    pub(crate) fn has_painted(&self) -> bool {
+        self.has_painted.get()
+    }
+
     /// Paints the world at the session's cursor.
     pub(crate) fn paint(&self, session: &Session, options: &PaintOptions) {
         let zoom_changed = self.is_presentation.replace(options.is_presentation) != options.is_presentation;
@@ -133,6 +139,12 @@ impl DiagramCanvas {
         }
         if let Err(reason) = self.paint_scene(&scene, options.theme) {
             self.fall_back_to_list(&reason);
+        }
+        if !self.has_painted.replace(true)
+            && let Some(canvas) = self.node.cast::<Element>()
+        {
+            // `static/first-frame.js` waits for this. Setting an attribute with a valid name cannot fail.
+            let _ = canvas.set_attribute("data-painted", "");
         }
         self.theme.set(options.theme);
         self.lang.set(options.lang);

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
 use faultscope_controller::intent::{Selection, Tool};
+use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::diagram::geometry::selection_of;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::view_mode::ViewMode;
@@ -65,6 +66,12 @@ impl Diagrams {
 
     /// Paints both runs at the cursor.
     pub(super) fn paint(&self, controller: &Controller, theme: Theme) {
+        // A lesson that opens at its start replaces the link's run, so do not show that run first.
+        if matches!(controller.lesson_state(), LessonState::Loading(_, None))
+            && !self.main.canvas.has_painted()
+        {
+            return;
+        }
         let (session, selection) = (controller.session().read(), controller.selection());
         let (lesson, is_dashboard) = (controller.lesson_state().lesson(), controller.is_on_call());
         // A node that the lesson selected for the inspector is already outlined, so omit the selection marker.

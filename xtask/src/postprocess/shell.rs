@@ -16,7 +16,7 @@ const PLACEHOLDER: &str = "<!-- labs -->";
 /// Marks the position of the featured runs in `index.html`.
 const FEATURED_PLACEHOLDER: &str = "<!-- featured -->";
 
-/// Inserts the featured runs into `page`. Their previews stay empty until the app loads.
+/// Inserts the featured runs into `page`. `static/first-frame.js` fills their previews.
 pub(crate) fn with_featured_runs(page: &str) -> Result<String> {
     ensure!(page.contains(FEATURED_PLACEHOLDER), "index.html has no `{FEATURED_PLACEHOLDER}`");
     let label = Labels::load()?.fill("guided-lesson", &[])?;

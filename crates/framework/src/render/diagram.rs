@@ -52,6 +52,9 @@ impl<'a> From<&'a Session> for Frame<'a> {
 /// The size at which a preview is laid out before it is scaled down.
 const PREVIEW_LAYOUT_SIZE: (f64, f64) = (680.0, 430.0);
 
+/// The distance from a node or message to the middle of its outline, in pixels.
+const OUTLINE_OFFSET_PX: f64 = 4.0;
+
 /// Renders the diagram at the session's cursor.
 pub fn render(session: &Session, options: &RenderOptions) -> Scene {
     render_into(Scene::default(), session.into(), options)
@@ -94,6 +97,18 @@ pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) 
         (scene.width, scene.height) = (options.width, options.height);
     }
     scene
+}
+
+/// Highlights a node or message of a rendered diagram with an outline. Does nothing if it is not drawn.
+pub fn outline(scene: &mut Scene, target: HitTarget) {
+    let Some(body) = scene.body_of(target) else { return };
+    let is_box = scene.layer(Layer::Nodes).iter().find(|mark| mark.hit_target == target);
+    let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
+    let outline = body.inflated(OUTLINE_OFFSET_PX);
+    let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
+    // The outline lies under labels, so that it covers no text.
+    let style = Style::stroke(ColorToken::Accent, 7.0).faded(0.45);
+    scene.pen(Layer::Links, HitTarget::None).rect(outline, corner, style);
 }
 
 /// Returns the factor by which the picture is scaled after layout.

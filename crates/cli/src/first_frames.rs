@@ -1,0 +1,145 @@
+//! `faultscope first-frames`: renders the frames that the site shows until its WebAssembly module has loaded.
+//!
+//! Each line of the output holds a file's path, a space and its content. A frame is `NAME.SIZE.LANGUAGE.svg`, and
+//! uses the page's CSS variables as colours, so that it fits both themes. `static/first-frame.js` derives the path from a
+//! link:
+//!
+//! | Name | Frame |
+//! |---|---|
+//! | `LAB/default` | The start of the default variant with default settings |
+//! | `LAB/opening` | The start of the lab's opening run |
+//! | `LAB/lessons/ID` | The start of the transition to the lesson's first step |
+//! | `LAB/lessons/ID.reduced-motion` | The end of that transition, which reduced motion skips |
+//! | `LAB/featured` | A preview on the home page |
+//!
+//! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
+
+use std::io::Write;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::render::diagram;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::{Playback, PlaybackTarget};
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{HitTarget, Mark, Point, Shape, SvgOptions, Theme, svg};
+use faultscope_sim::RunSpec;
+use rayon::prelude::*;
+use serde_json::json;
+
+use crate::error::{CliError, CliOutcome};
+use crate::strings;
+
+/// A name, and a width and height in CSS pixels.
+type NamedSize = (&'static str, f64, f64);
+
+/// The sizes of a lab page's diagram on a laptop and on a phone.
+const DIAGRAM_SIZES: [NamedSize; 2] = [("wide", 870.0, 580.0), ("narrow", 390.0, 450.0)];
+/// The size of a featured run's preview. Previews of any size have the same layout.
+const PREVIEW_SIZE: NamedSize = ("preview", 400.0, 250.0);
+/// The radius, in pixels, below which a circle is a dot.
+const MAX_DOT_RADIUS_PX: f64 = 2.0;
+
+/// Prints the frames of every lab and lesson, and of the featured runs, each given with a virtual time in
+/// microseconds.
+pub(crate) fn execute(featured: &[(u64, String)], out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let labs: Vec<&'static Lab> = faultscope_labs::all_labs().collect();
+    let mut lines = labs.par_iter().map(|lab| lab_frames(lab)).collect::<Result<Vec<_>, _>>()?;
+    for (at_us, spec) in featured {
+        lines.push(featured_frames(spec, *at_us)?);
+    }
+    lines.iter().try_for_each(|lines| out.write_all(lines.as_bytes()))?;
+    Ok(CliOutcome::Passed)
+}
+
+fn lab_frames(lab: &'static Lab) -> Result<String, CliError> {
+    let default = RunSpec::new(lab.id, lab.variants[0].info().id).to_string();
+    let mut lines = String::new();
+    for (name, spec) in [("default", default.as_str()), ("opening", lab.opening)] {
+        let mut session = faultscope_labs::catalogue::open_at_start(spec)?;
+        session.prepare_for_display();
+        session.continue_loading(u64::MAX);
+        let options = RenderOptions { is_paused: true, ..RenderOptions::default() };
+        lines += &render_diagram(name, &session, &options, &[]);
+    }
+    for lesson in lab.lessons {
+        lines += &lesson_frames(lab, lesson)?;
+    }
+    Ok(lines)
+}
+
+fn lesson_frames(lab: &'static Lab, source: &LessonSource) -> Result<String, CliError> {
+    let (mut session, lesson, transition) = LessonProgress::begin(lab, source.text)
+        .map_err(|error| CliError::Input(format!("{}/{}: {error}", lab.id, source.id)))?;
+    let render = |name: &str, session: &Session, is_paused| {
+        let options = RenderOptions {
+            is_paused,
+            is_question_open: lesson.is_question_open(),
+            masked_nodes: lesson.masked_nodes(),
+            is_dashboard: lesson.is_diagram_hidden(),
+            ..RenderOptions::default()
+        };
+        let outlined = if options.is_dashboard { Vec::new() } else { lesson.highlighted_nodes() };
+        render_diagram(name, session, &options, &outlined)
+    };
+    let name = format!("lessons/{}", source.id);
+    let start = render(&name, &session, false);
+    let mut playback = Playback::default();
+    playback.set_target(PlaybackTarget::Transition(transition));
+    playback.finish(&mut session);
+    // Reduced motion shows the time of the last step.
+    session.seek_step(session.step());
+    let end = render(&format!("{name}.reduced-motion"), &session, true);
+    Ok(format!("{start}{end}{}/{name}.json {}\n", lab.id, json!({ source.id: source.text })))
+}
+
+fn featured_frames(spec: &str, at_us: u64) -> Result<String, CliError> {
+    let mut session = faultscope_labs::open(spec)?;
+    session.advance(at_us, u64::MAX);
+    let options = RenderOptions { class: ScreenClass::Miniature, ..RenderOptions::default() };
+    Ok(render_languages("featured", PREVIEW_SIZE, &session, &options, &[]))
+}
+
+/// Returns the lines for a lab page's diagram, in each size and language.
+fn render_diagram(name: &str, session: &Session, options: &RenderOptions, outlined: &[NodeId]) -> String {
+    let render = |size @ (_, width, height): NamedSize| {
+        let options = RenderOptions { class: ScreenClass::from_size(width, height), ..options.clone() };
+        render_languages(name, size, session, &options, outlined)
+    };
+    DIAGRAM_SIZES.map(render).concat()
+}
+
+/// Returns a line for each language, with the diagram at the cursor.
+fn render_languages(
+    name: &str,
+    (size_name, width, height): NamedSize,
+    session: &Session,
+    options: &RenderOptions,
+    outlined: &[NodeId],
+) -> String {
+    let lab = session.lab();
+    let render = |lang: Lang| {
+        let options = RenderOptions { width, height, lang, now_us: session.now_us(), ..options.clone() };
+        let mut scene = diagram::render(session, &options);
+        for node in outlined {
+            diagram::outline(&mut scene, HitTarget::Node(node.code()));
+        }
+        scene.label = strings::FIRST_FRAME_LABEL.fill(lang, &[("label", lab.title.get(lang))]);
+        scene.marks_mut().for_each(shorten);
+        let options =
+            SvgOptions { background: None, use_css_variables: true, id_prefix: lab.id, language: lang.tag() };
+        let markup = svg(&scene, Theme::default(), &options).replace('\n', "");
+        format!("{}/{name}.{size_name}.{}.svg {markup}\n", lab.id, lang.tag())
+    };
+    Lang::ALL.map(render).concat()
+}
+
+/// Removes a mark's hit target and, since a diagram can have thousands of dots, rounds their centres to half pixels.
+fn shorten(mark: &mut Mark) {
+    mark.hit_target = HitTarget::None;
+    if let Shape::Circle { center, radius: ..MAX_DOT_RADIUS_PX } = &mut mark.shape {
+        *center = Point::new((center.x * 2.0).round() / 2.0, (center.y * 2.0).round() / 2.0);
+    }
+}
