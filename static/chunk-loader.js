@@ -18,7 +18,7 @@ const chunkLoader = (chunk) => async (callbackIndex, data) => {
 // Loads a file once. Failures are evicted from the cache so that they can be retried.
 const loadChunkFile = ([path, digest]) => {
   if (!chunkFileCache.has(path)) {
-    const pending = fetchChunkFile(path, digest).then((module) => WebAssembly.instantiate(module, { __wasm_split: wasm }));
+    const pending = fetchChunkFile(path, digest).then((module) => WebAssembly.instantiate(unpackModule(module), { __wasm_split: wasm }));
     chunkFileCache.set(path, pending);
     pending.catch(() => chunkFileCache.delete(path));
   }
@@ -47,6 +47,33 @@ const fetchChunkFile = async (path, digest) => {
     if (response) globalThis.dispatchEvent(new Event('faultscope-stale'));
     throw reason;
   }
+};
+
+// Downloads the main module, in place of wasm-bindgen's `fetch`.
+const fetchMainModule = async (url) => {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url}: ${response.status}`);
+  return unpackModule(await response.arrayBuffer());
+};
+
+// Reverses `xtask/src/chunks/packing.rs`, which also defines `STREAM_COUNT` and `OPERAND_STREAMS`.
+const unpackModule = (buffer) => {
+  const packed = new Uint8Array(buffer), lengths = new Uint32Array(buffer, 0, STREAM_COUNT + 2);
+  let offset = lengths.byteLength;
+  const cursors = lengths.map((length) => (offset += length) - length);
+  const [before, after] = cursors.subarray(STREAM_COUNT);
+  const module = new Uint8Array(packed.length - lengths.byteLength);
+  const codeEnd = module.length - (packed.length - after);
+  const operandStreams = Array.from({ length: 256 }, (_, opcode) => OPERAND_STREAMS[opcode] ?? []);
+  for (let at = after - before; at < codeEnd;) {
+    const streams = operandStreams[module[at++] = packed[cursors[0]++]];
+    for (let operand = 0; operand < streams.length; operand++) {
+      while (at < codeEnd && (module[at++] = packed[cursors[streams[operand]]++]) & 0x80);
+    }
+  }
+  module.set(packed.subarray(before, after));
+  module.set(packed.subarray(after), codeEnd);
+  return module;
 };
 
 const chunkImports = new Proxy({}, { get: (_, name) => chunkLoader(name.replace('__wasm_split_load_', '')) });

@@ -1,17 +1,18 @@
 //! Splits the app into lazily loaded chunks, which `static/chunk-loader.js` fetches.
 //!
 //! `xtask/split` divides the linked module into a main module and many small *fragments*, one for each set
-//! of chunks that share code. This module merges them into a few content-addressed files. Development and
-//! single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
+//! of chunks that share code. This module merges them into a few content-addressed, [packed](packing) files.
+//! Development and single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
 
 mod import_names;
+mod packing;
 mod sections;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, ensure};
 use data_encoding::{BASE64, HEXLOWER};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
@@ -38,72 +39,78 @@ const UI_CHUNKS: [&str; 10] =
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
 const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 
-/// Uncompressed size from which code shared by only some labs gets its own file.
-const MIN_SHARED_FILE_BYTES: u64 = 20_000;
+/// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
+/// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
+const SELF_CONTAINED_CHUNKS: [&str; 3] = ["home", "previews", "embed"];
 
-/// Files of which each lab needs only a part. Each is divided in two, so that the largest labs skip one half.
-const MIXED_FILES: [&str; 2] = ["labs", "more"];
-/// The number of labs that count as largest when dividing `MIXED_FILES`. Dividing the files further costs more in
-/// compression than it saves.
-const LARGEST_LAB_COUNT: usize = 2;
+/// The statement with which wasm-bindgen's script downloads the main module.
+const FETCH_STATEMENT: &str = "module_or_path = fetch(module_or_path);";
 
-/// The fragments that each chunk needs.
-type ChunkFragments = BTreeMap<String, Vec<String>>;
+/// A piece of the program, and the chunks that share it.
+pub(crate) struct Fragment {
+    name: String,
+    /// Whether it initialises mutable memory, so that loading a second copy would reset that memory.
+    is_stateful: bool,
+    chunks: Vec<String>,
+}
 
-/// Splits a module into `main.wasm` and fragments in the directory `fragments`.
-pub(crate) fn split(splitter: &Path, wasm: &Path, fragments: &Path) -> Result<ChunkFragments> {
-    let output = console::read_stdout(Command::new(splitter).arg("split").arg(wasm).arg(fragments))?;
-    let fields = output.lines().map(|line| line.split(' ').map(str::to_owned));
-    Ok(fields.filter_map(|mut fields| Some((fields.next()?, fields.collect()))).collect())
+/// Splits a module into `main.wasm` and fragments in the directory `folder`.
+pub(crate) fn split(splitter: &Path, wasm: &Path, folder: &Path) -> Result<Vec<Fragment>> {
+    let output = console::read_stdout(Command::new(splitter).arg("split").arg(wasm).arg(folder))?;
+    let parse = |line: &str| {
+        let mut fields = line.split(' ').map(str::to_owned);
+        Some(Fragment {
+            name: fields.next()?,
+            is_stateful: fields.next()? != "stateless",
+            chunks: fields.collect(),
+        })
+    };
+    output.lines().map(|line| parse(line).with_context(|| format!("invalid fragment: {line}"))).collect()
 }
 
 /// Merges fragments into chunk files and adds the manifest and loader to the site's script. `site` must
 /// already contain the main module.
-pub(crate) fn bundle(
-    splitter: &Path,
-    chunk_fragments: &ChunkFragments,
-    fragments: &Path,
-    site: &Path,
-) -> Result<()> {
-    let mut files: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    let mut file_of: BTreeMap<&str, String> = BTreeMap::new();
-    let needed_by = chunks_by_fragment(chunk_fragments);
-    let mut bytes: BTreeMap<&BTreeSet<&str>, u64> = BTreeMap::new();
-    for (fragment, chunks) in &needed_by {
-        let path = fragments.join(format!("{fragment}.wasm"));
-        let file = fs::metadata(&path)?;
-        *bytes.entry(chunks).or_default() += file.len();
-    }
-    let largest = largest_labs(&bytes);
-    for (fragment, chunks) in &needed_by {
-        let mut file = bundle_name(chunks, bytes[chunks] >= MIN_SHARED_FILE_BYTES);
-        if MIXED_FILES.contains(&file.as_str()) && largest.iter().any(|lab| chunks.contains(lab)) {
-            file.push_str("-largest");
+pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, site: &Path) -> Result<()> {
+    let mut fragments_by_file: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    let mut files_by_chunk: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+    for fragment in fragments {
+        for chunk in &fragment.chunks {
+            let file = bundle_name(fragment, chunk);
+            fragments_by_file.entry(file).or_default().insert(&fragment.name);
+            files_by_chunk.entry(chunk).or_default().insert(file);
         }
-        files.entry(file.clone()).or_default().push(fragment);
-        file_of.insert(fragment, file);
     }
-    let folder = site.join(CHUNK_DIR);
-    fs::create_dir_all(&folder)?;
+    fs::create_dir_all(site.join(CHUNK_DIR))?;
     let mut urls = BTreeMap::new();
-    for (file, names) in &files {
-        let content = merge_fragments(splitter, fragments, names)?;
+    for (file, names) in &fragments_by_file {
+        let content = packing::pack(&merge_fragments(splitter, folder, names)?)?;
         let digest = Sha256::digest(&content);
+        // Hosts compress files with this extension.
         let url = format!("{CHUNK_DIR}/{file}-{}.wasm", &HEXLOWER.encode(&digest)[..8]);
         fs::write(site.join(&url), content)?;
-        urls.insert(file.as_str(), [url, format!("sha256-{}", BASE64.encode(&digest))]);
+        urls.insert(file, [url, format!("sha256-{}", BASE64.encode(&digest))]);
     }
     let mut entries = Vec::new();
-    for (chunk, fragments) in chunk_fragments {
-        let files: BTreeSet<&str> =
-            fragments.iter().map(|fragment| file_of[fragment.as_str()].as_str()).collect();
-        let pairs: Vec<_> = files.into_iter().map(|file| &urls[file]).collect();
+    for (chunk, files) in &files_by_chunk {
+        let pairs: Vec<_> = files.iter().map(|file| &urls[file]).collect();
         entries.push(format!("{chunk}: {}", serde_json::to_string(&pairs)?));
     }
-    let loader = fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?;
-    let loader = format!("{MANIFEST_PREFIX}{} }};\n{}", entries.join(",\n"), minify_js::minify(&loader));
+    let loader =
+        minify_js::minify(&fs::read_to_string(workspace::root().join("static").join("chunk-loader.js"))?);
+    let loader =
+        format!("{MANIFEST_PREFIX}{} }};\n{}{loader}", entries.join(",\n"), packing::decoder_constants());
     install_loader(site, LOADER_MODULE, &loader)?;
-    import_names::replace_hashes(site)
+    import_names::replace_hashes(site)?;
+    pack_main_module(site)
+}
+
+/// Packs the site's main module, and makes the script unpack it.
+fn pack_main_module(site: &Path) -> Result<()> {
+    let (wasm, script) = (site.join(format!("{APP_NAME}_bg.wasm")), site.join(format!("{APP_NAME}.js")));
+    let source = fs::read_to_string(&script)?;
+    ensure!(source.contains(FETCH_STATEMENT), "the app script lacks `{FETCH_STATEMENT}`");
+    fs::write(script, source.replace(FETCH_STATEMENT, "module_or_path = fetchMainModule(module_or_path);"))?;
+    Ok(fs::write(&wasm, packing::pack(&fs::read(&wasm)?)?)?)
 }
 
 /// Returns whether a chunk belongs to the UI rather than to a lab.
@@ -162,55 +169,25 @@ fn install_loader(folder: &Path, module: &str, code: &str) -> Result<()> {
     Ok(fs::write(&script, patched)?)
 }
 
-fn chunks_by_fragment(chunk_fragments: &ChunkFragments) -> BTreeMap<&str, BTreeSet<&str>> {
-    let mut needed: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for (chunk, fragments) in chunk_fragments {
-        for fragment in fragments {
-            needed.entry(fragment).or_default().insert(chunk);
-        }
-    }
-    needed
-}
-
-/// Returns the labs that need the most code, given the bytes that each set of chunks shares.
-fn largest_labs<'a>(bytes: &BTreeMap<&BTreeSet<&'a str>, u64>) -> Vec<&'a str> {
-    let mut totals: BTreeMap<&str, u64> = BTreeMap::new();
-    for (chunks, size) in bytes {
-        for lab in chunks.iter().filter(|chunk| !is_ui_chunk(chunk)) {
-            *totals.entry(lab).or_default() += size;
-        }
-    }
-    let mut labs: Vec<&str> = totals.keys().copied().collect();
-    labs.sort_by_key(|lab| std::cmp::Reverse(totals[lab]));
-    labs.truncate(LARGEST_LAB_COUNT);
-    labs
-}
-
-/// Chooses the file for code shared by the given chunks, according to which of them loads first. Code shared
-/// only by labs gets its own file if it is large.
-fn bundle_name(chunks: &BTreeSet<&str>, is_large: bool) -> String {
-    let has = |chunk: &str| chunks.contains(chunk);
-    let labs: Vec<&str> = chunks.iter().copied().filter(|chunk| !is_ui_chunk(chunk)).collect();
-    let file = match chunks.first() {
-        Some(only) if chunks.len() == 1 => only,
-        _ if has("home") => "common",
-        // The other labs should not have to download code that the playground alone shares with the UI.
-        _ if labs == ["playground"] && !has("runs") && has("panels") => "playground-panels",
-        _ if labs == ["playground"] && !has("runs") => "playground-shared",
-        _ if labs.len() == chunks.len() && is_large => return format!("few-{}", labs.join("-")),
-        _ if labs.len() == chunks.len() => "labs",
-        _ if has("runs") && labs.is_empty() && !has("previews") => "runs",
-        _ if has("runs") => "shared",
-        _ if !labs.is_empty() || has("previews") => "more",
-        _ if has("embed") => "embed-shared",
+/// Chooses the file from which `chunk` gets a fragment, according to which of the chunks that share it loads first.
+fn bundle_name<'a>(fragment: &Fragment, chunk: &'a str) -> &'a str {
+    let has = |name: &str| fragment.chunks.iter().any(|chunk| chunk == name);
+    let is_self_contained = |chunk: &str| !is_ui_chunk(chunk) || SELF_CONTAINED_CHUNKS.contains(&chunk);
+    let sharers = fragment.chunks.iter().filter(|chunk| !is_self_contained(chunk)).count();
+    let is_in_preview = has("previews") || !fragment.chunks.iter().all(|chunk| is_ui_chunk(chunk));
+    match (has("runs"), has("home")) {
+        (true, true) => "common",
+        (true, false) if is_in_preview => "shared",
+        (true, false) => "runs",
+        _ if fragment.is_stateful && fragment.chunks.len() > 1 => "state",
+        _ if is_self_contained(chunk) || sharers == 1 => chunk,
         _ if has("panels") => "panels",
         _ => "rest",
-    };
-    file.to_owned()
+    }
 }
 
 /// Merges the named fragments into one module.
-fn merge_fragments(splitter: &Path, folder: &Path, names: &[&str]) -> Result<Vec<u8>> {
+fn merge_fragments(splitter: &Path, folder: &Path, names: &BTreeSet<&str>) -> Result<Vec<u8>> {
     let file = folder.join("joined");
     console::run(Command::new(splitter).arg("join").arg(folder).arg(&file).args(names))?;
     Ok(fs::read(&file)?)
@@ -243,23 +220,29 @@ fn replace_import(script: &str, module: &str, code: &str) -> Result<String> {
 mod tests {
     use super::*;
 
-    fn assert_bundle(chunks: &[&str], file: &str) {
-        assert_eq!(bundle_name(&chunks.iter().copied().collect(), false), file, "{chunks:?}");
+    /// Returns the file from which each of the chunks gets a fragment that they share.
+    fn bundles(chunks: &str, is_stateful: bool) -> String {
+        let names = chunks.split(' ');
+        let fragment =
+            Fragment { name: String::new(), is_stateful, chunks: names.clone().map(str::to_owned).collect() };
+        names.map(|chunk| bundle_name(&fragment, chunk)).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
     fn code_loaded_together_shares_a_bundle() {
-        assert_bundle(&["a"], "a");
-        assert_bundle(&["panels"], "panels");
-        assert_bundle(&["a", "b"], "labs");
-        assert_eq!(bundle_name(&["b", "a"].into(), true), "few-a-b");
-        assert_bundle(&["a", "home", "runs"], "common");
-        assert_bundle(&["a", "runs"], "shared");
-        assert_bundle(&["worker", "runs"], "runs");
-        assert_bundle(&["panels", "sheets", "runs"], "runs");
-        assert_bundle(&["a", "panels"], "more");
-        assert_bundle(&["panels", "sheets"], "panels");
-        assert_bundle(&["worker", "sheets"], "rest");
+        assert_eq!(bundles("a home runs", false), "common common common");
+        assert_eq!(bundles("a runs", false), "shared shared");
+        assert_eq!(bundles("panels runs", false), "runs runs");
+        assert_eq!(bundles("panels sheets", false), "panels panels");
+        assert_eq!(bundles("sheets worker", false), "rest rest");
+    }
+
+    #[test]
+    fn labs_get_copies_of_shared_code_but_not_of_shared_state() {
+        assert_eq!(bundles("a b home sheets", false), "a b home sheets");
+        assert_eq!(bundles("a panels sheets", false), "a panels panels");
+        assert_eq!(bundles("a b panels", true), "state state state");
+        assert_eq!(bundles("a", true), "a");
     }
 
     #[test]

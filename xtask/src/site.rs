@@ -112,9 +112,9 @@ impl CompiledApp {
     /// Writes the main module, its script and the chunks.
     fn write_chunked(&self, splitter: &Path, site: &Path) -> Result<()> {
         let fragment_dir = site.with_extension("fragments");
-        let chunk_fragments = chunks::split(splitter, &self.wasm, &fragment_dir)?;
+        let fragments = chunks::split(splitter, &self.wasm, &fragment_dir)?;
         self.run_bindgen(&fragment_dir.join("main.wasm"), site)?;
-        chunks::bundle(splitter, &chunk_fragments, &fragment_dir, site)?;
+        chunks::bundle(splitter, &fragments, &fragment_dir, site)?;
         Ok(fs::remove_dir_all(fragment_dir)?)
     }
 

@@ -150,11 +150,11 @@ impl<'a> Fragments<'a> {
         }
         let mut order: Vec<usize> = calls.keys().copied().collect();
         order.sort_by_key(|index| Reverse(calls[index]));
-        // Keep the original order within each group: neighbouring functions are similar and compress better
-        // together.
+        // Sorting each group by content puts similar functions within reach of gzip's 32 KB window.
         let (hot, cold) = order.split_at_mut(calls.len().min(ONE_BYTE_INDICES));
-        hot.sort_unstable();
-        cold.sort_unstable();
+        for group in [hot, cold] {
+            group.sort_by_key(|&index| self.functions[index].body.as_bytes());
+        }
         Ok(order)
     }
 

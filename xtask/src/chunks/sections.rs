@@ -1,11 +1,14 @@
-//! Minimal editing of WebAssembly sections: removing custom sections and adding an export.
+//! Minimal editing of WebAssembly sections: removing custom sections, adding an export and finding the code.
 
-use anyhow::{Context, Result};
+use std::ops::Range;
+
+use anyhow::{Context, Result, ensure};
 
 const HEADER_BYTES: usize = 8;
 /// ID of custom sections, such as names, relocations and producers.
 const CUSTOM_SECTION: u8 = 0;
 const EXPORT_SECTION: u8 = 7;
+const CODE_SECTION: u8 = 10;
 
 /// The export name under which chunks and their loader expect the function table.
 const TABLE_EXPORT: &[u8] = b"__indirect_function_table";
@@ -29,21 +32,35 @@ pub(super) fn strip_and_export_table(wasm: &[u8]) -> Result<Vec<u8>> {
     })
 }
 
+/// Returns the position of the code section's content.
+pub(super) fn code_range(wasm: &[u8]) -> Result<Range<usize>> {
+    let code = list_sections(wasm)?.into_iter().find(|(section, _)| *section == CODE_SECTION);
+    Ok(code.context("the WebAssembly module has no code")?.1)
+}
+
 fn rewrite_sections(wasm: &[u8], transform: impl Fn(u8, &[u8]) -> Result<Vec<u8>>) -> Result<Vec<u8>> {
     let mut out = wasm.get(..HEADER_BYTES).context(MALFORMED)?.to_vec();
-    let mut offset = HEADER_BYTES;
-    while let Some(&section) = wasm.get(offset) {
-        let (size, start) = decode_leb128(wasm, offset + 1)?;
-        let content = wasm.get(start..start + size).context(MALFORMED)?;
+    for (section, range) in list_sections(wasm)? {
         if section != CUSTOM_SECTION {
-            let content = transform(section, content)?;
+            let content = transform(section, &wasm[range])?;
             out.push(section);
             out.extend(encode_leb128(content.len()));
             out.extend(content);
         }
-        offset = start + size;
     }
     Ok(out)
+}
+
+/// Returns the ID of each section and the position of its content.
+fn list_sections(wasm: &[u8]) -> Result<Vec<(u8, Range<usize>)>> {
+    let (mut sections, mut offset) = (Vec::new(), HEADER_BYTES);
+    while let Some(&section) = wasm.get(offset) {
+        let (size, start) = decode_leb128(wasm, offset + 1)?;
+        offset = start + size;
+        ensure!(offset <= wasm.len(), MALFORMED);
+        sections.push((section, start..offset));
+    }
+    Ok(sections)
 }
 
 const MALFORMED: &str = "truncated or malformed WebAssembly module";
