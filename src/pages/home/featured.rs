@@ -13,11 +13,11 @@ use crate::strings;
 
 /// Renders the featured runs with the same markup as the app shell.
 pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
-    let link = |featured: &FeaturedRun| {
+    let link = |(position, featured): (usize, &FeaturedRun)| {
         let run = PreviewRun { lab: featured.lab, spec: featured.spec, window_us: Some(featured.window_us) };
         let content = html! {
             <>
-                <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: true } />
+                <LazyPreview ..PreviewProps { run, lang, theme, load_eagerly: position == 0 } />
                 <span class="play-mark" />
                 <h2><span>{ featured.title.get(lang) }</span><small>{ strings::GUIDED_LESSON.get(lang) }</small></h2>
                 <p>{ featured.lead.get(lang) }</p>
@@ -25,5 +25,5 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         };
         Some(lab_link(lab_summary(featured.lab)?, Destination::FirstLesson, "featured-run", content))
     };
-    html! { <div class="featured">{ for FEATURED_RUNS.iter().filter_map(link) }</div> }
+    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().filter_map(link) }</div> }
 }

@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use faultscope_labs::catalogue::ChunkLoadError;
+use faultscope_labs::catalogue::{self, ChunkLoadError};
 use gloo::events::EventListener;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
@@ -32,6 +32,7 @@ pub(super) fn LazyPreview(props: &PreviewProps) -> Html {
     let rerender = use_force_update();
     {
         let (placeholder, is_hovered) = (placeholder.clone(), is_hovered.setter());
+        let eager_lab = props.load_eagerly.then_some(props.run.lab);
         use_effect_with((), move |()| {
             let load = move || {
                 let rerender = rerender.clone();
@@ -57,6 +58,12 @@ pub(super) fn LazyPreview(props: &PreviewProps) -> Html {
                 .collect();
             spawn_local(async move {
                 host::wait_for_idle().await;
+                if let Some(lab) = eager_lab {
+                    // Download the lab alongside the previews' code. If that fails, the preview tries again.
+                    spawn_local(async move {
+                        let _ = catalogue::load_lab(lab).await;
+                    });
+                }
                 load().await;
             });
             move || drop(listeners)

@@ -61,7 +61,7 @@ pub(super) struct PreviewProps {
     pub run: PreviewRun,
     pub lang: Lang,
     pub theme: ThemeChoice,
-    /// Whether to skip the load queue because the run is featured or its card has been hovered.
+    /// Whether to skip the load queue because this is the first featured run or its card has been hovered.
     pub load_eagerly: bool,
 }
 
