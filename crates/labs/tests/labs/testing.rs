@@ -28,10 +28,10 @@ pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
     }
 }
 
-/// Returns `count` seeds for an oracle test, or more in the exhaustive tier. The quick tier uses them all,
-/// because the tests also assert that certain violations occur.
-pub(crate) fn oracle_seeds(count: u64) -> Range<u64> {
-    1_000..1_000 + by_tier(count, count, 100)
+/// Returns the seeds of an oracle test, given their number in the quick and full tiers. Many of these tests also
+/// assert that certain violations occur, which limits how few seeds the quick tier can use.
+pub(crate) fn oracle_seeds(quick: u64, full: u64) -> Range<u64> {
+    1_000..1_000 + by_tier(quick, full, 100)
 }
 
 /// Returns a trial with default settings that uses `seed` for both the run and its faults.
@@ -45,11 +45,15 @@ pub(crate) fn random_trial(
     Trial { lab, variant, settings, seed, faults: FaultPlan::Random(seed), until_us }
 }
 
-/// Returns a [`random_trial`] for each of the lab's variants and each of the [`oracle_seeds`].
-pub(crate) fn oracle_trials(lab: &'static Lab, seeds: u64, until_us: u64) -> impl Iterator<Item = Trial> {
-    lab.variants.iter().flat_map(move |&variant| {
-        oracle_seeds(seeds).map(move |seed| random_trial(lab, variant, seed, until_us))
-    })
+/// Returns a [`random_trial`] for each of the lab's variants and each of the seeds.
+pub(crate) fn oracle_trials(
+    lab: &'static Lab,
+    seeds: Range<u64>,
+    until_us: u64,
+) -> impl Iterator<Item = Trial> {
+    lab.variants
+        .iter()
+        .flat_map(move |&variant| seeds.clone().map(move |seed| random_trial(lab, variant, seed, until_us)))
 }
 
 /// Simulates a run spec once, passing every step to `observer`.

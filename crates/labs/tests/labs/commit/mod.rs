@@ -46,7 +46,7 @@ fn flagged_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
 #[test]
 fn two_phase_commit_holds_under_every_fault() {
     let mut seen = BTreeSet::new();
-    for seed in 100..160 {
+    for seed in 100..by_tier(112, 160, 160) {
         let report = check_seed("2pc", seed);
         for result in report.properties {
             assert!(!result.is_violated(), "seed {seed}: {result:?}");
@@ -176,7 +176,7 @@ fn trace_states_suffice_to_check_agreement() {
             .map(|(transaction, _)| transaction)
             .collect()
     };
-    for seed in 0..by_tier(4, 20, 20) {
+    for seed in 0..by_tier(2, 20, 20) {
         let spec = seeded_trial("2pc", seed).spec().to_string();
         assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
     }
@@ -293,7 +293,7 @@ fn monitors_agree_with_disk_oracle() {
         let mut settings = Settings::defaults(&variant.settings());
         // Limit the workload so that the run ends quiescent.
         settings.set("transfers", SettingValue::Number(60));
-        for seed in oracle_seeds(8) {
+        for seed in oracle_seeds(3, 8) {
             let (settings, faults) = (settings.clone(), FaultPlan::Random(seed));
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
             let spec = trial.spec().to_string();
@@ -318,7 +318,7 @@ fn monitors_agree_with_disk_oracle() {
 /// A participant that aborted unilaterally acknowledges a late COMMIT without violating AC2.
 #[test]
 fn acknowledgement_is_not_a_decision() {
-    for seed in 1000..1030 {
+    for seed in 1000..by_tier(1006, 1030, 1030) {
         let report = check_seed("impatient", seed);
         let reversed = report.properties.iter().find(|result| result.id == "ac2");
         assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);

@@ -16,6 +16,7 @@ use faultscope_protocol::incident::{
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
+use faultscope_testing::by_tier;
 
 use crate::testing::{assert_only_flawed_variants_fail, counterexample, oracle_seeds, violated_properties};
 
@@ -76,7 +77,7 @@ const TRIAL_US: u64 = 20_000_000;
 fn monitors_agree_with_oracle() {
     let mut violated = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in oracle_seeds(8) {
+        for seed in oracle_seeds(2, 8) {
             let settings = Settings::defaults(&variant.settings());
             let needed_us = variant.settle_time_us(&settings);
             let faults = FaultPlan::Random(seed);
@@ -270,14 +271,14 @@ fn run_scenario(
 /// fault.
 #[test]
 fn informed_operator_beats_random_actions() {
-    const RANDOM_TRIALS: u64 = 24;
+    let random_trials = by_tier(6, 24, 24);
     let mut count = 0;
     for (scenario, session) in on_call_scenarios() {
         let start_us = session.now_us();
         let (actions, failed, open_polls) = run_scenario(session.fork(), informed_policy);
         assert!((1..=2).contains(&actions.len()), "{scenario}: {actions:?}");
         let (mut all_failed, mut all_open) = (0, 0);
-        for seed in 0..RANDOM_TRIALS {
+        for seed in 0..random_trials {
             let mut schedule = random_actions(seed, actions.len()).into_iter().peekable();
             let random_policy = |_: &Console, _: &[(u64, OperatorAction)], now_us: u64| {
                 schedule.next_if(|(after_us, _)| start_us + after_us <= now_us).map(|(_, action)| action)
@@ -285,7 +286,7 @@ fn informed_operator_beats_random_actions() {
             let (_, failed, open_polls) = run_scenario(session.fork(), random_policy);
             (all_failed, all_open) = (all_failed + failed, all_open + open_polls);
         }
-        let informed = (failed * RANDOM_TRIALS as u32, open_polls * RANDOM_TRIALS as u32);
+        let informed = (failed * random_trials as u32, open_polls * random_trials as u32);
         assert!(
             informed < (all_failed, all_open),
             "{scenario}: {actions:?}: {informed:?}, {all_failed} {all_open}"

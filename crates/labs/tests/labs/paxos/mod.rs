@@ -13,7 +13,9 @@ use faultscope_labs::paxos::LAB;
 use faultscope_protocol::paxos::{Ballot, Message, Reply, Stable, Vote, multi};
 use faultscope_sim::{MonitorStatus, Node, Run, Step, StepKind, stable_hash};
 
-use crate::testing::{counterexample, observe, oracle_trials, violated_invariants, violations_of};
+use crate::testing::{
+    counterexample, observe, oracle_seeds, oracle_trials, violated_invariants, violations_of,
+};
 
 fn violations(spec: &str) -> Vec<&'static str> {
     violated_invariants(spec, 3)
@@ -155,7 +157,7 @@ impl DiskOracle {
 #[test]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, 10, 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(4, 10), 8_000_000) {
         let spec = trial.spec().to_string();
         let oracle = DiskOracle::from_run(&spec);
         assert!(oracle.chosen.len() > 5, "{spec}");

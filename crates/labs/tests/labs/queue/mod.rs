@@ -15,6 +15,7 @@ use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::queue::LAB;
 use faultscope_sim::{Payload, StepKind};
+use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use crate::testing::oracle_seeds;
@@ -127,7 +128,7 @@ fn verdicts_match_log_oracle() {
     let variants =
         ["eligible-leader-replicas", "acks-all", "acks-1", "min-isr-1", "no-idempotence", "fire-and-forget"];
     for variant in variants {
-        for seed in oracle_seeds(8) {
+        for seed in oracle_seeds(4, 8) {
             let result = bounded_trial(variant, &[], seed).evaluate();
             let spec = result.run.to_string();
             let violated: BTreeSet<&str> =
@@ -160,7 +161,7 @@ fn verdicts_match_log_oracle() {
 #[test]
 fn transactions_are_atomic_across_topics() {
     let mut count = 0;
-    for seed in oracle_seeds(8) {
+    for seed in oracle_seeds(2, 8) {
         let result = bounded_trial("transactional", &[], seed).evaluate();
         let spec = result.run.to_string();
         let session = play_to_end(&spec);
@@ -172,7 +173,7 @@ fn transactions_are_atomic_across_topics() {
         assert!(!result.properties.iter().any(|it| it.id == "atomic" && it.is_violated()), "{spec}");
         count += orders.len();
     }
-    assert!(count > 300, "{count}");
+    assert!(count > by_tier(75, 300, 300), "{count}");
 }
 
 /// Under faults, the consumer's final sum is at most, at least or exactly the log's sum, depending on the
@@ -180,7 +181,7 @@ fn transactions_are_atomic_across_topics() {
 #[test]
 fn commit_mode_determines_delivery_semantics() {
     let (mut undercounts, mut overcounts) = (0, 0);
-    for seed in 0..12 {
+    for seed in 0..by_tier(6, 12, 12) {
         for (index, mode) in [(1, "before"), (0, "after"), (2, "together")] {
             let commit = SettingValue::Choice(index, mode);
             let mut run =

@@ -11,7 +11,7 @@ use faultscope_labs::quorum::LAB;
 use faultscope_protocol::quorum::{Command, Message, Quorum, Reply, Stable};
 use faultscope_sim::{MonitorStatus, SimState, Step, StepKind};
 
-use crate::testing::{counterexample, observe, oracle_trials};
+use crate::testing::{counterexample, observe, oracle_seeds, oracle_trials};
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
     let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -138,7 +138,7 @@ impl Oracle {
 #[test]
 fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
         let spec = trial.spec().to_string();
         let mut history = Oracle::default();
         let run = observe(&spec, 8_000_000, |state, step| history.observe(state, step));

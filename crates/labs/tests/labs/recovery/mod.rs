@@ -10,7 +10,7 @@ use faultscope_labs::recovery::LAB;
 use faultscope_protocol::recovery::{Message, Note, Order, RecoveryNode, Reply};
 use faultscope_sim::{Action, MonitorStatus, Payload, Step, StepKind};
 
-use crate::testing::{counterexample, oracle_trials};
+use crate::testing::{counterexample, oracle_seeds, oracle_trials};
 
 fn triggered_properties(spec: &str, until_us: u64) -> Vec<&'static str> {
     let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
@@ -119,7 +119,7 @@ impl Oracle {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, 12, 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(4, 12), 8_000_000) {
         let mut spec = trial.spec();
         // Bound the workload and remove client crashes, so that every order is answered.
         spec.settings.push(("commands".to_owned(), "30".to_owned()));

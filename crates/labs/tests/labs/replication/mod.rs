@@ -9,12 +9,13 @@ use faultscope_core::NodeId;
 use faultscope_labs::replication::LAB;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
+use faultscope_testing::by_tier;
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use crate::testing::{
     all_series, assert_only_flawed_variants_fail, assert_shows, counterexample, node_labels, observe,
-    oracle_trials, random_trial, session_at, violated_properties, violations_of,
+    oracle_seeds, oracle_trials, random_trial, session_at, violated_properties, violations_of,
     visit_forwards_and_backwards,
 };
 
@@ -104,7 +105,7 @@ fn has_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn verdicts_match_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, 8, 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = DiskOracle::default();
         let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
@@ -168,14 +169,14 @@ fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
 fn primary_reads_verdict_matches_stateright() {
     let variant = LAB.variant("sync").expect("the variant should exist");
     let mut all_reads = 0;
-    for seed in 0..12 {
+    for seed in 0..by_tier(4, 12, 12) {
         let trial = random_trial(&LAB, variant, seed, 6_000_000);
         let result = trial.evaluate();
         let (is_linearizable, reads) = check_with_stateright(&result.run.to_string(), trial.until_us);
         assert!(is_linearizable && result.violations().next().is_none(), "{}", result.run);
         all_reads += reads;
     }
-    assert!(all_reads > 50, "{all_reads}");
+    assert!(all_reads > by_tier(15, 50, 50), "{all_reads}");
 
     let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
     let lost = format!("{}{reads_later}", counterexample(&LAB, "async"));
