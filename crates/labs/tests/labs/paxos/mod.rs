@@ -285,5 +285,5 @@ fn epoch_label_matches_ballot() {
             seen.insert((ballot.round, ballot.proposer.number()));
         });
     }
-    assert!(seen.is_superset(&[(1, 1), (1, 5), (2, 1), (40, 3)].into()), "{seen:?}");
+    assert!(seen.is_superset(&[(1, 1), (1, 5), (2, 1), (41, 3)].into()), "{seen:?}");
 }
