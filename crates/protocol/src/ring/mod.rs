@@ -169,7 +169,7 @@ impl Params {
     pub const DEFAULT_NAMED_SERVERS: bool = false;
     /// The default of [`Params::batch_keys`].
     pub const DEFAULT_BATCH_KEYS: u32 = 8;
-    /// The default of [`Params::retry_us`].
+    /// The default retry interval, in microseconds.
     pub const DEFAULT_RETRY_US: u64 = 150_000;
     /// The default of [`Params::members`].
     pub const DEFAULT_MEMBERS: u32 = 7;
