@@ -1,0 +1,97 @@
+//! The effects that the controller derives: URL updates, panel refreshes and frame requests.
+
+use faultscope_controller::intent::{Intent, Overlay, Selection};
+use faultscope_controller::{Effect, Input};
+use faultscope_core::NodeId;
+use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::session::Breakpoint;
+use faultscope_labs::LABS;
+
+use super::driver::{Page, link_at};
+
+fn open() -> Page {
+    Page::open(&link_at(LABS[0], 60))
+}
+
+fn assert_url_has_cursor(page: &mut Page) {
+    let step = page.session().step();
+    assert!(page.url().contains(&format!(";t{step};")), "step {step}: {}", page.url());
+}
+
+#[test]
+fn looking_at_a_run_leaves_the_url_alone_and_needs_no_frames() {
+    let mut page = open();
+    page.send(Intent::Select(Selection::Node(NodeId::server(1))));
+    page.key("]");
+    page.input(Input::RefreshPanels);
+    assert!(!page.frame());
+    assert_eq!(page.url(), link_at(LABS[0], 60));
+}
+
+#[test]
+fn url_follows_the_cursor_once_it_rests() {
+    let mut page = open();
+    page.key(" ");
+    page.wait_until(|page| page.session().step() > 62);
+    assert_eq!(page.url(), link_at(LABS[0], 60));
+    for key in [" ", "ArrowLeft", ".", ","] {
+        page.key(key);
+        assert_url_has_cursor(&mut page);
+    }
+    page.send(Intent::RunUntil("time >= 1500ms".to_owned()));
+    page.settle();
+    assert!(page.session().now_us() >= 1_500_000);
+    assert_url_has_cursor(&mut page);
+    page.send(Intent::RewindTo(Breakpoint::MessageTo(NodeId::server(1))));
+    assert_url_has_cursor(&mut page);
+}
+
+#[test]
+fn url_records_open_sheet() {
+    let mut page = open();
+    page.key("g");
+    assert!(page.url().contains("pbranches"), "{}", page.url());
+    page.reload();
+    assert_eq!(page.controller.layout().overlay, Some(Overlay::Branches));
+}
+
+#[test]
+fn playback_paints_every_frame_but_renders_ten_times_a_second() {
+    let mut page = open();
+    page.send(Intent::TogglePlay);
+    let effects: Vec<_> =
+        (0..50).flat_map(|frame| page.controller.handle(Input::Frame(f64::from(frame) * 20.0))).collect();
+    assert_eq!(effects.iter().filter(|effect| matches!(effect, Effect::Paint)).count(), 50);
+    let renders = effects.iter().filter(|effect| matches!(effect, Effect::Render)).count();
+    assert!((8..=10).contains(&renders), "{renders} renders");
+}
+
+#[test]
+fn scrubbing_paints_at_once_and_delays_the_panels() {
+    let effects = open().controller.handle(Input::Intent(Intent::SeekTime(100_000)));
+    assert!(matches!(effects[..], [Effect::ScheduleUrlUpdate, Effect::Paint, Effect::ScheduleRefresh]));
+}
+
+#[test]
+fn hidden_page_suspends_playback() {
+    let mut page = open();
+    page.key(" ");
+    for is_hidden in [true, false] {
+        page.controller.environment.is_hidden = is_hidden;
+        page.input(Input::VisibilityChanged);
+        assert_eq!((page.frame(), page.is_playing()), (!is_hidden, true));
+    }
+}
+
+#[test]
+fn comparison_follows_the_cursor_and_the_actions() {
+    let (mut page, other) = (open(), LABS[0].variants[1].info().id);
+    page.send(Intent::Compare(Some(ComparisonSpec::Variant(other.to_owned()))));
+    for key in ["n", "c", "End"] {
+        page.key(key);
+    }
+    page.settle();
+    assert!(page.url().contains(&format!("&vs={other}")), "{}", page.url());
+    let second = page.controller.comparison().unwrap().handle.read();
+    assert_eq!((second.now_us(), second.run().actions().len()), (page.session().now_us(), 1));
+}

@@ -1,0 +1,232 @@
+//! Lessons: transitions between steps, hiding answers until they are revealed, and progress in the URL.
+
+use std::collections::BTreeSet;
+
+use faultscope_controller::Environment;
+use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::lesson::LessonState;
+use faultscope_controller::view::timeline::marks::{self, MarkKind};
+use faultscope_controller::view::timeline::scale::Scale;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::Player;
+use faultscope_framework::run::playback::Pace;
+use faultscope_labs::LABS;
+use faultscope_testing::by_tier;
+
+use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion, sample_labs};
+
+/// Opens a lab and plays the first step of its first lesson.
+fn open_lesson(lab: &Lab, environment: Environment) -> Page {
+    let mut page = Page::open_in(&link_at(lab, 10), None, environment);
+    page.send_lesson(LessonIntent::Open(lab.lessons[0].id));
+    page.settle();
+    page
+}
+
+/// Plays to the next step. Returns the number of distinct virtual times shown, and the duration in
+/// milliseconds.
+fn measure_transition(page: &mut Page) -> (usize, f64) {
+    let (start_ms, mut seen) = (page.now_ms, BTreeSet::new());
+    page.send_lesson(LessonIntent::Next);
+    page.wait_until(|page| {
+        seen.insert(page.session().now_us());
+        !page.lesson().is_in_transition()
+    });
+    (seen.len(), page.now_ms - start_ms)
+}
+
+#[test]
+fn lesson_animates_between_steps() {
+    for lab in LABS {
+        // A step that only asks a question has nothing to animate, so stop before the first that lets time pass.
+        let lesson = lessons_of(lab).next().unwrap();
+        let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
+        player.next(&mut session).unwrap();
+        let index = (0..).find(|_| {
+            let from_us = session.now_us();
+            assert!(player.next(&mut session).unwrap(), "time should pass in {}", lesson.id);
+            session.now_us() > from_us + 1_000 && player.step().unwrap().pace != Pace::Instant
+        });
+        let mut page = Page::open(&lesson_link(&lesson, index.unwrap()));
+        let (before_us, before) = (page.session().now_us(), page.diagram());
+        let (clock_readings, elapsed_ms) = measure_transition(&mut page);
+        assert!(clock_readings > 3, "{}: only {clock_readings} distinct clock readings", lab.id);
+        assert!(elapsed_ms > 900.0, "{}: the transition took {elapsed_ms} ms", lab.id);
+        assert!(page.session().now_us() > before_us && page.diagram() != before, "{}", lab.id);
+
+        // Replay the transition; a key press skips to its end.
+        let target_step = page.session().step();
+        page.send_lesson(LessonIntent::Replay);
+        assert!(page.is_playing() && page.lesson().is_in_transition(), "{}", lab.id);
+        page.key("Escape");
+        assert!(!page.lesson().is_in_transition(), "{}", lab.id);
+        assert_eq!(page.session().step(), target_step, "{}", lab.id);
+    }
+}
+
+#[test]
+fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
+    for lab in LABS {
+        for source in lab.lessons.iter().take(by_tier(1, 2, usize::MAX)) {
+            let mut page = Page::open_in(&link_at(lab, 10), Some(source.id), Environment::default());
+            let steps = page.lesson().lesson().steps.clone();
+            for index in 0..steps.len() {
+                page.settle();
+                assert_eq!(page.lesson().position(), index, "{}", source.id);
+                if page.lesson().is_question_open() {
+                    page.send_lesson(LessonIntent::Choose(0));
+                }
+                page.send_lesson(LessonIntent::Next);
+            }
+            assert!(page.lesson().has_ended(), "{}", source.id);
+            let is_completed = page.controller.environment.completed_lessons.contains(lab, source.id);
+            assert_eq!(is_completed, steps.iter().all(|step| step.goal.is_none()), "{}", source.id);
+        }
+    }
+}
+
+#[test]
+fn skipped_lesson_is_not_marked_done() {
+    let lab = LABS[0];
+    let mut page = open_lesson(lab, reduced_motion());
+    for _ in 0..page.lesson().lesson().steps.len() {
+        page.send_lesson(LessonIntent::Next);
+    }
+    assert!(page.lesson().has_ended());
+    assert!(!page.controller.environment.completed_lessons.contains(lab, lab.lessons[0].id));
+}
+
+#[test]
+fn reduced_motion_skips_transitions() {
+    for lab in sample_labs() {
+        assert_eq!(measure_transition(&mut open_lesson(lab, reduced_motion())), (1, 0.0), "{}", lab.id);
+    }
+}
+
+#[test]
+fn open_question_hides_later_steps() {
+    for lab in LABS {
+        let question = lessons_of(lab)
+            .find_map(|lesson| Some((lesson.steps.iter().position(|step| step.question.is_some())?, lesson)));
+        let Some((index, lesson)) = question else { continue };
+        let link = format!("{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, lesson.id, index + 1);
+        for link in [link, lesson_link(&lesson, index)] {
+            let page = Page::open_in(&link, None, reduced_motion());
+            assert!(page.lesson().is_question_open() && !page.lesson().is_in_transition(), "{link}");
+            assert_eq!(
+                page.session().len(),
+                page.session().step(),
+                "{link}: the run should end at the cursor"
+            );
+        }
+    }
+}
+
+#[test]
+fn open_question_hides_revealing_verdicts() {
+    // “A restart is noticed” is violated at this step, and the question asks who noticed the restart. The link
+    // uses the lesson's former id, which must keep its step.
+    let link = "detector:heartbeat;r1;s1;latency_us=5000-5000;without=new-life;pstory_quick-restart_2";
+    let mut page = Page::open_in(link, None, reduced_motion());
+    let shows_violation = |page: &Page| {
+        let marks = marks::marks(&page.session(), &Scale::new(page.session().end_us(), 0.0, 900.0), Lang::En);
+        marks.iter().any(|mark| mark.kind == MarkKind::Violation)
+    };
+    assert!(page.lesson().is_question_open() && page.session().hides_verdicts() && !shows_violation(&page));
+    page.send_lesson(LessonIntent::Choose(0));
+    assert!(!page.session().hides_verdicts() && shows_violation(&page));
+}
+
+#[test]
+fn url_records_lesson_and_step() {
+    for lab in sample_labs() {
+        let mut page = open_lesson(lab, reduced_motion());
+        page.send_lesson(LessonIntent::Next);
+        assert!(page.url().contains(&format!("story_{}_2", lab.lessons[0].id)), "{}", page.url());
+        let before = (page.narration(), page.session().step());
+        page.reload();
+        assert_eq!((page.narration(), page.session().step()), before, "{}", lab.id);
+
+        // Going back leaves the lesson and restores the previous run.
+        page.go_back();
+        assert!(!page.has_lesson(), "{}", lab.id);
+        assert_eq!(page.session().step(), 10, "{}", lab.id);
+    }
+}
+
+#[test]
+fn merged_lesson_redirects_to_its_successor() {
+    let redirect = LABS.iter().find_map(|lab| Some((lab, lab.lesson_redirects.first()?)));
+    let (lab, (old, new)) = redirect.expect("some lesson should have been merged");
+    let mut page = Page::open(&format!("{};pstory_{old}_2", lab.opening));
+    assert!(page.url().contains(&format!("story_{new}_1")), "{}", page.url());
+    let title = page.controller.lesson_state().title(Lang::En);
+    assert_eq!(title.as_deref(), Some(lab.lesson(new).unwrap().title.get(Lang::En)));
+}
+
+#[test]
+fn changing_variant_closes_lesson() {
+    let (lab, other) = (LABS[0], LABS[0].variants[1].info().id);
+    let mut page = open_lesson(lab, reduced_motion());
+    page.navigate(&format!("{}:{other}", lab.id));
+    assert!(!page.has_lesson());
+    let mut page = open_lesson(lab, reduced_motion());
+    page.send(Intent::Variant(other));
+    assert!(!page.has_lesson() && !page.url().contains("story_"));
+}
+
+#[test]
+fn requested_lesson_opens_or_is_reported_as_unknown() {
+    let (lab, id) = (LABS[0], LABS[0].lessons[0].id);
+    let mut page = Page::open_in(lab.opening, Some(id), Environment::default());
+    assert!(page.url().contains(&format!("story_{id}_1")), "{}", page.url());
+    let page = Page::open_in(lab.opening, Some("nonesuch"), Environment::default());
+    assert!(
+        matches!(page.controller.lesson_state(), LessonState::Failed(reason) if reason.contains("nonesuch"))
+    );
+}
+
+#[test]
+fn play_button_advances_lesson_with_text_first() {
+    let mut page = open_lesson(LABS[0], Environment::default());
+    let (first_text, position) = (page.narration(), page.session().cursor_position());
+    page.send(Intent::TogglePlay);
+    assert!(page.lesson().is_in_transition() && page.narration() != first_text);
+    assert_eq!(page.session().cursor_position(), position);
+    page.settle();
+    assert_eq!((page.lesson().position(), page.lesson().is_in_transition()), (1, false));
+}
+
+#[test]
+fn play_button_pauses_and_resumes_a_transition() {
+    let mut page = Page::open_in(LABS[0].opening, Some(LABS[0].lessons[0].id), Environment::default());
+    page.frame();
+    page.send(Intent::TogglePlay);
+    assert!(!page.frame() && page.lesson().is_in_transition());
+    page.send(Intent::TogglePlay);
+    page.settle();
+    assert!(!page.lesson().is_in_transition());
+}
+
+#[test]
+fn page_keys_start_and_drive_a_lesson() {
+    let lab = LABS[0];
+    let mut page = Page::open_in(lab.opening, None, reduced_motion());
+    page.key("PageUp");
+    assert!(!page.has_lesson());
+    page.key("PageDown");
+    assert_eq!(page.lesson().lesson().id, lab.lessons[0].id);
+    let index = page.lesson().lesson().steps.iter().position(|step| step.question.is_some()).unwrap();
+    (0..index).for_each(|_| page.key("PageDown"));
+    assert!(page.lesson().is_question_open());
+    // The key reveals the answer before it advances.
+    page.key("PageDown");
+    assert_eq!((page.lesson().position(), page.lesson().is_revealed()), (index, true));
+    (0..=index).for_each(|_| page.key("PageUp"));
+    assert!(!page.has_lesson(), "going back from the first step should leave the lesson");
+
+    page.controller.environment.completed_lessons.insert(lab, lab.lessons[0].id);
+    page.key("PageDown");
+    assert_eq!(page.lesson().lesson().id, lab.lessons[1].id);
+}

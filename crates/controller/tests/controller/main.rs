@@ -1,0 +1,10 @@
+//! Tests of the lab page's behaviour, which drive its controller on a virtual clock, without a browser.
+#![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
+
+mod branches;
+mod driver;
+mod effects;
+mod exercises;
+mod lessons;
+mod undo;
+mod user_lessons;

@@ -1,0 +1,74 @@
+//! Undo and redo, and the edits that count as one step.
+
+use faultscope_controller::Input;
+use faultscope_controller::intent::{Intent, Selection};
+use faultscope_core::NodeId;
+use faultscope_framework::run::session::RandomFaults;
+use faultscope_labs::LABS;
+
+use super::driver::{Page, link_at};
+
+#[test]
+fn undo_and_redo_restore_diagram_and_url() {
+    for lab in LABS {
+        let mut page = Page::open(&link_at(lab, 60));
+        let original = page.diagram();
+        page.input(Input::Tap(Selection::Node(NodeId::server(1))));
+        page.key("c");
+        let crashed = page.diagram();
+        assert!(crashed != original && page.url().contains("crash.n1"), "{}", page.url());
+        page.key("u");
+        assert!(page.diagram() == original && !page.url().contains("crash."), "{}", page.url());
+        assert_eq!(page.session().step(), 60, "{}", lab.id);
+        page.send(Intent::Redo);
+        assert!(page.diagram() == crashed && page.url().contains("crash.n1"), "{}", page.url());
+    }
+}
+
+#[test]
+fn random_faults_are_one_undo_step() {
+    let mut page = Page::open(&link_at(LABS[0], 60));
+    page.send(Intent::RandomFaults(RandomFaults {
+        seed: 1,
+        per_thousand_s: 2_000,
+        budget: 10,
+        duration_us: 5_000_000,
+        heals: true,
+        ignores_assumptions: false,
+    }));
+    assert!(page.url().matches('@').count() > 3, "{}", page.url());
+    let now_us = page.session().now_us();
+    assert!(page.session().run().actions().iter().all(|scheduled| scheduled.time.at_us >= now_us));
+    page.key("u");
+    assert!(!page.url().contains('@'), "{}", page.url());
+}
+
+#[test]
+fn replacing_the_actions_is_one_undo_step() {
+    let lab = LABS[0];
+    let mut page = Page::open(&format!(
+        "{}:{};r1;s7;@300000crash.n2;@400000restart.n2",
+        lab.id,
+        lab.variants[0].info().id
+    ));
+    let mut actions = page.session().run().actions()[..1].to_vec();
+    actions[0].time.at_us = 250_000;
+    page.send(Intent::ReplaceActions(actions));
+    assert!(page.url().contains("@250000crash.n2") && !page.url().contains("restart."), "{}", page.url());
+    page.key("u");
+    assert!(page.url().contains("@300000crash.n2;@400000restart.n2"), "{}", page.url());
+}
+
+#[test]
+fn consecutive_nudges_are_one_undo_step_but_drags_are_not() {
+    let node = NodeId::server(1);
+    let mut page = Page::open(&link_at(LABS[0], 60));
+    for input in [Input::NodeDropped, Input::NodeDropped, Input::NodeNudged, Input::NodeNudged] {
+        let x = page.session().node_positions().first().map_or(100, |(_, x, _)| x + 100);
+        page.input(input((node, x, 500)));
+    }
+    for expected in [&[(node, 200, 500)][..], &[(node, 100, 500)], &[]] {
+        page.key("u");
+        assert_eq!(page.session().node_positions(), expected);
+    }
+}
