@@ -328,6 +328,11 @@ impl Generator {
             Ok(pairs)
         };
         let (redirects, renamed) = (id_pairs("redirect")?, id_pairs("renamed")?);
+        let mut renamed_fields = String::new();
+        for entry in lab.children.iter().filter(|entry| entry.keyword == "renamed-field") {
+            let error = || CodegenError::new(entry.line, "expected renamed-field OLD NEW");
+            renamed_fields += &format!("{:?},", entry.rest.split_once(' ').ok_or_else(error)?);
+        }
         let Self {
             properties,
             rules,
@@ -347,7 +352,7 @@ impl Generator {
              problem: {problem}, broken_by: {broken_by}, keywords: {keywords:?},\n\
              properties: &[\n{properties}], rules: &[\n{rules}], kinds: &[\n{kinds}], timers: &[\n{timers}],\n\
              legend: &[\n{legend_symbols}], terms: &[\n{glossary}], spelling: &[\n{field_labels}], lessons: &[\n{lessons}],\n\
-             lesson_redirects: &[{redirects}], renamed_lessons: &[{renamed}],\n\
+             lesson_redirects: &[{redirects}], renamed_lessons: &[{renamed}], renamed_fields: &[{renamed_fields}],\n\
              scope: {scope}, claims: &[\n{claims}], metrics: &[\n{metrics}],\n\
              variants: &[], tools: &[], experiments: &[], products: &[], rule_counterexamples: \"\", preview_spec: \"\", opening: \"\",\n}};\n",
             location_comment(&self.file, lab),
@@ -370,6 +375,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
             "more-lessons",
             "redirect",
             "renamed",
+            "renamed-field",
             "import",
         ],
         "property" => &["en:", "zh:", "description", "evidence"],

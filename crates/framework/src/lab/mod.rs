@@ -122,6 +122,10 @@ pub struct Lab {
     /// Lessons whose id changed, as `(old id, current id)`. Unlike a merged lesson, a renamed one keeps its steps,
     /// so old links and saved progress still apply to it.
     pub renamed_lessons: &'static [(&'static str, &'static str)],
+    /// State keys and values that were renamed, as `(old, current)`, so that an error can name the current one.
+    /// Each is a path such as `tasks.*.done`, where `*` stands for any key, or a path and a value such as
+    /// `role=steward`. A predicate that uses an old one is rejected, so it cannot be reused in the lab.
+    pub renamed_fields: &'static [(&'static str, &'static str)],
     /// Lab-specific command-line tools.
     pub tools: &'static [Tool],
     /// Experiments that reproduce published figures and formulas.

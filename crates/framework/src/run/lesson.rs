@@ -92,7 +92,7 @@ use faultscope_sim::ParseErrorKind;
 
 use crate::lab::i18n::{self, Lang, unknown_name_message};
 use crate::lab::open_error::OpenError;
-use crate::run::predicate::ParsePredicateError;
+use crate::run::predicate::{ParsePredicateError, RenamedField};
 use crate::strings;
 
 pub use draft::{Caption, Draft};
@@ -150,6 +150,8 @@ pub enum LessonErrorKind {
     Predicate(ParsePredicateError),
     /// An unknown property, and the properties that the variant checks.
     UnknownProperty(String, Vec<&'static str>),
+    /// A predicate uses the former name of a state key or value.
+    RenamedField(RenamedField),
     /// A name is given to a node that the run does not have.
     UnknownNode(NodeId),
     /// An action has a syntax error.
@@ -209,6 +211,7 @@ impl LessonErrorKind {
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
             }
+            Self::RenamedField(field) => field.message(lang),
             Self::UnknownNode(node) => {
                 strings::LESSON_UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())])
             }

@@ -220,7 +220,7 @@ pub(super) enum TransactionStatus {
     /// Participant: the prepared record is being written.
     Preparing,
     /// Participant: the decision record is being written.
-    Settling,
+    LoggingDecision,
     /// Coordinator: the commit record is being written.
     Deciding,
     /// Participant: voted YES and is uncertain.
@@ -237,7 +237,7 @@ impl TransactionStatus {
         match self {
             Self::Committed => "committed",
             Self::Aborted => "aborted",
-            Self::AbortedUnilaterally => "aborted-alone",
+            Self::AbortedUnilaterally => "aborted-unilaterally",
             Self::Committing => "committing",
             Self::Aborting => "aborting",
             Self::Collecting => "collecting",
@@ -245,7 +245,7 @@ impl TransactionStatus {
             Self::Recovering => "recovering",
             Self::Working => "working",
             Self::Preparing => "preparing",
-            Self::Settling => "settling",
+            Self::LoggingDecision => "logging-decision",
             Self::Deciding => "deciding",
             Self::Prepared => "prepared",
             Self::PreCommitted => "precommitted",
@@ -314,7 +314,7 @@ fn participant_status(
         State::Prepared | State::PreCommitted if txn.is_blocked() => TransactionStatus::Blocked,
         State::PreCommitted => TransactionStatus::PreCommitted,
         State::Prepared => TransactionStatus::Prepared,
-        _ if !is_visible => TransactionStatus::Settling,
+        _ if !is_visible => TransactionStatus::LoggingDecision,
         State::Committed => TransactionStatus::Committed,
         State::Aborted if txn.heuristic => TransactionStatus::AbortedUnilaterally,
         State::Aborted => TransactionStatus::Aborted,

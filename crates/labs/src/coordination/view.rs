@@ -262,8 +262,8 @@ pub(crate) fn client_state(client: &Client) -> Value {
     };
     json!({
         "session": session,
-        "session_sure": is_confirmed,
-        "seen": client.seen,
-        "asks": client.queue.front().map(|pending| format!("{} {}", pending.op.name(), pending.op.path())),
+        "session_confirmed": is_confirmed,
+        "last_zxid_seen": client.seen,
+        "pending_request": client.queue.front().map(|pending| format!("{} {}", pending.op.name(), pending.op.path())),
     })
 }

@@ -35,8 +35,8 @@ pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> &'static str {
     let is_two_phase = node.params().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
         BankBranch { recording: Some(_), .. } => "recording",
-        BankBranch { tentative: Some(_), .. } if is_two_phase => "silent",
-        _ => "open",
+        BankBranch { tentative: Some(_), .. } if is_two_phase => "tentative",
+        _ => "running",
     }
 }
 

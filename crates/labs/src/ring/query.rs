@@ -89,11 +89,11 @@ impl MemberStatus {
     /// Returns the name used in traces.
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Self::Coordinator => "steward",
+            Self::Coordinator => "coordinator",
             Self::Member => "member",
             Self::Joining => "joining",
             Self::Leaving => "leaving",
-            Self::Dead => "gone",
+            Self::Dead => "dead",
             Self::Standby => "standby",
             Self::Left => "left",
         }

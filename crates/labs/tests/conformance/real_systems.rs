@@ -120,8 +120,12 @@ fn retry_that_finds_its_row_is_not_replicated() {
         );
         let session = play(&spec, 3);
         assert_eq!(count_notes(&session, "done here only"), 1, "{spec}");
-        assert_eq!(field(&session, NodeId::client(1), "last") == "a1", is_acknowledged, "{spec}");
-        assert_eq!(field(&session, NodeId::server(1), "end"), 1, "the retry should not append: {spec}");
+        assert_eq!(
+            field(&session, NodeId::client(1), "last_acknowledged") == "a1",
+            is_acknowledged,
+            "{spec}"
+        );
+        assert_eq!(field(&session, NodeId::server(1), "last_lsn"), 1, "the retry should not append: {spec}");
         let failover = play(&format!("{spec};@3000000crash.n1;@3001000restart.n2"), 6);
         assert_eq!(field(&failover, NodeId::server(2), "role"), "primary", "{spec}");
         assert_eq!(violates(&failover, "acknowledged-survive"), is_acknowledged, "{spec}");

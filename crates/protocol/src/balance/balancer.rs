@@ -27,7 +27,6 @@ pub struct PendingRequest {
     /// The servers tried so far, ending with the current one.
     pub servers: Vec<NodeId>,
     /// Whether the current server has accepted the request.
-    #[serde(rename = "is_taken")]
     pub is_accepted: bool,
 }
 
@@ -41,13 +40,10 @@ pub struct Balancer {
     /// Outstanding requests, keyed by the balancer's request number.
     pub calls: VecMap<u64, PendingRequest>,
     /// The last number assigned to a request, health check or registry fetch.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// The index in `backends` of the most recently picked server.
-    #[serde(rename = "turn")]
     pub last_picked: u16,
     /// The number of consecutive picks of the most recently picked server.
-    #[serde(rename = "row")]
     pub consecutive_picks: u32,
     /// The number of load counters that the last pick read.
     pub reads: u32,

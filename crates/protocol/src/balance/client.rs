@@ -29,7 +29,6 @@ pub struct Client {
     /// The balancer believed to hold the virtual address.
     pub address: NodeId,
     /// The number of the most recent request.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// Outstanding requests, keyed by request number.
     pub open: VecMap<u64, RequestOrigin>,

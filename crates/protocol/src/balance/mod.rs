@@ -120,7 +120,6 @@ pub struct Params {
     /// The timeout of a health check.
     pub check_timeout_us: u64,
     /// Whether a health check only opens a connection, which the host accepts even while the server hangs.
-    #[serde(rename = "checks_connect")]
     pub connect_only_checks: bool,
     /// The number of consecutive failed checks that marks a server down.
     pub fall: u32,
@@ -141,7 +140,6 @@ pub struct Params {
     /// The maximum number of retries per request.
     pub retries: u32,
     /// Whether requests that a server accepted are retried, in addition to connection failures.
-    #[serde(rename = "retries_taken")]
     pub retries_accepted: bool,
     /// The position of the circuit breaker relative to retries, or `None` for no breaker.
     pub breaker: Option<BreakerPosition>,
@@ -234,7 +232,6 @@ impl Params {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The number of times the node has booted.
-    #[serde(rename = "lives")]
     pub boot_count: u32,
 }
 

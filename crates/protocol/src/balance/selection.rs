@@ -20,12 +20,10 @@ pub struct Backend {
     /// The number of outstanding requests, as counted by the balancer.
     pub open: u32,
     /// The total number of requests forwarded to the server.
-    #[serde(rename = "given")]
     pub total_requests: u64,
     /// The configured weight.
     pub weight: u32,
     /// The fraction of the weight in effect, in tenths. Reduced during slow start.
-    #[serde(rename = "warmth")]
     pub slow_start_tenths: u32,
     /// The accumulated credit in smooth weighted round robin.
     pub credit: i64,

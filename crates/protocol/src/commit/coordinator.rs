@@ -59,10 +59,8 @@ pub struct CoordinatorTransaction {
     pub reports: VecMap<NodeId, InquiryResponse>,
     /// Paxos Commit: the original coordinator, if this node took over from it. It must also learn the
     /// outcome.
-    #[serde(rename = "absent")]
     pub original_coordinator: Option<NodeId>,
     /// Paxos Commit: the current ballot and the acceptors' responses.
-    #[serde(rename = "election")]
     pub proposer: ProposerState,
 }
 

@@ -61,7 +61,6 @@ pub struct Ballot {
     /// The ballot's owner; `None` in ballot 0.
     pub leader: Option<NodeId>,
     /// The leader's incarnation.
-    #[serde(rename = "life")]
     pub incarnation: u32,
 }
 

@@ -66,7 +66,6 @@ pub struct ParticipantTransaction {
     pub changes: Vec<AccountChange>,
     /// Number of timeout-driven inquiries in this incarnation. Except in 3PC, multiplying it by
     /// [`Params::inquiry_us`] gives the time spent waiting up to the last inquiry.
-    #[serde(rename = "asked")]
     pub inquiries: u32,
     /// Whether every node that can be queried is uncertain or unresponsive, so the locks must stay held.
     pub blocked: bool,

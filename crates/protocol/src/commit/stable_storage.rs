@@ -75,7 +75,6 @@ pub struct CoordinatorDisk {
     /// The write-ahead log. 2PC does not log aborts.
     pub log: Log<CoordinatorRecord>,
     /// Paxos Commit: transactions that all participants have finished and the acceptors have discarded.
-    #[serde(rename = "over")]
     pub forgotten: TransactionSet,
 }
 

@@ -46,7 +46,6 @@ pub struct Termination {
     /// Whether this node has restarted since voting.
     pub recovered: bool,
     /// Whether this node is the backup and is pre-committing the others.
-    #[serde(rename = "is_moving")]
     pub is_pre_committing: bool,
 }
 

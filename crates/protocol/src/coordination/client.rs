@@ -24,7 +24,6 @@ pub enum SessionState {
         /// Identifies this session request across retries.
         nonce: u64,
         /// Number of times the request has been sent.
-        #[serde(rename = "knocks")]
         attempts: u32,
     },
     /// A session is open, as far as the client knows.
@@ -84,17 +83,13 @@ pub struct Client {
     /// The number of times this client has booted, which keeps session nonces unique across crashes.
     pub incarnation: u32,
     /// Number of sessions requested in this incarnation.
-    #[serde(rename = "openings")]
     pub sessions_requested: u32,
     /// Index of the current server, modulo the ensemble size.
-    #[serde(rename = "place")]
     pub server_index: u32,
     /// Whether a leader hint may be followed. Only one is followed per timer expiry, or duplicate messages
     /// would multiply.
-    #[serde(rename = "may_turn")]
     pub may_redirect: bool,
     /// The status of the session.
-    #[serde(rename = "link")]
     pub session_state: SessionState,
     /// The highest zxid observed.
     pub seen: Zxid,
@@ -107,7 +102,6 @@ pub struct Client {
     /// Sequence number of the latest ping.
     pub pings: u64,
     /// Sequence number of the latest acknowledged ping.
-    #[serde(rename = "ponged")]
     pub last_acked_ping: u64,
 }
 

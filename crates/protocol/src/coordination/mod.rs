@@ -91,7 +91,6 @@ pub struct Params {
     /// Requested idle time after which the leader expires a session.
     pub session_timeout_us: u64,
     /// Lower bound on the session timeout, overriding shorter requests.
-    #[serde(rename = "session_least_us")]
     pub min_session_timeout_us: u64,
     /// Expiry granularity: sessions expire only at multiples of this on the leader's clock. 0 disables
     /// rounding.

@@ -31,15 +31,12 @@ pub struct Leader {
     /// The committed state, from which clients are served.
     pub committed: State,
     /// Entries that are not committed yet, oldest first.
-    #[serde(rename = "flights")]
     pub uncommitted: VecDeque<PendingEntry>,
     /// The highest zxid acknowledged by each follower.
     pub acknowledged: VecMap<NodeId, Zxid>,
     /// Followers that have responded since the last heartbeat.
-    #[serde(rename = "heard")]
     pub responders: VecSet<NodeId>,
     /// Consecutive heartbeat intervals without responses from a majority.
-    #[serde(rename = "silent_checks")]
     pub missed_quorum_checks: u32,
     /// Active watches, by session and the serial number of the request that set them.
     pub watches: VecMap<(SessionId, u64), Watch>,

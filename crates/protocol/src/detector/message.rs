@@ -23,12 +23,10 @@ pub struct MembershipUpdate {
     /// The member that the update describes.
     pub member: NodeId,
     /// The member's reported status.
-    #[serde(rename = "standing")]
     pub status: PeerStatus,
     /// The member's incarnation number, which only that member increments.
     pub incarnation: u32,
     /// The member's latest known generation (boot count).
-    #[serde(rename = "life")]
     pub generation: u32,
     /// The member that originated the update.
     pub by: NodeId,

@@ -89,19 +89,16 @@ pub struct Params {
     /// Phi: the suspicion threshold, in tenths.
     pub threshold: u32,
     /// Phi: the evaluation interval. Silence is counted in these ticks, so no clock is read.
-    #[serde(rename = "look_us")]
     pub tick_us: u64,
     /// Phi: the minimum standard deviation of heartbeat intervals.
     pub deviation_us: u64,
     /// Phi: the acceptable heartbeat pause.
     pub pause_us: u64,
     /// SWIM: the number of members asked to probe indirectly.
-    #[serde(rename = "helpers")]
     pub indirect_probes: u32,
     /// SWIM: the suspicion timeout once enough members have confirmed it.
     pub suspicion_us: u64,
     /// SWIM: the suspicion timeout without confirmations.
-    #[serde(rename = "alone_us")]
     pub max_suspicion_us: u64,
     /// SWIM: the interval of gossip sent in addition to pings, or 0 to disable it.
     pub gossip_us: u64,
@@ -142,7 +139,6 @@ impl Params {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The number of times the member has booted.
-    #[serde(rename = "lives")]
     pub boot_count: u32,
 }
 
@@ -150,18 +146,14 @@ pub struct Stable {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Peer {
     /// The peer's status according to this member.
-    #[serde(rename = "standing")]
     pub status: PeerStatus,
     /// The peer's latest known generation (boot count), or 0 before first contact.
-    #[serde(rename = "life")]
     pub generation: u32,
     /// The peer's generation when it was last suspected.
-    #[serde(rename = "accused")]
     pub suspected_generation: u32,
     /// The number of false suspicions: those after which the peer proved to be alive in the same generation.
     pub mistakes: u32,
     /// Ping: whether an acknowledgement is outstanding.
-    #[serde(rename = "owes")]
     pub awaiting_ack: bool,
     /// Ping: the last ten results, newest in the lowest bit. A set bit is a miss.
     pub checks: u16,
@@ -172,7 +164,6 @@ pub struct Peer {
     /// SWIM: the members known to suspect the peer.
     pub accusers: Vec<NodeId>,
     /// SWIM: the number of confirmations that suffices to declare the peer faulty, given the time elapsed.
-    #[serde(rename = "enough")]
     pub confirmations_needed: Option<u8>,
 }
 
@@ -193,7 +184,6 @@ const SOCKET_BUFFER_LEN: usize = 32;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Member {
     /// The number of times this member has booted.
-    #[serde(rename = "life")]
     pub generation: u32,
     /// Whether the process hangs. The kernel keeps running.
     pub hangs: bool,

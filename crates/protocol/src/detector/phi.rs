@@ -45,7 +45,6 @@ pub struct ArrivalWindow {
     /// The most recent intervals, oldest first.
     pub intervals: Vec<u32>,
     /// The number of ticks since the last heartbeat.
-    #[serde(rename = "silent")]
     pub silent_ticks: u32,
     /// Phi at the last tick, in thousandths.
     pub phi: u32,

@@ -28,7 +28,6 @@ pub struct Probe {
     /// The probe's sequence number.
     pub number: u64,
     /// The number of indirect probers that have not responded, or `None` if none was asked.
-    #[serde(rename = "silent")]
     pub missing_nacks: Option<u32>,
 }
 
@@ -46,7 +45,6 @@ pub struct Swim {
     /// Probes made on behalf of others, mapped to the requester and its sequence number.
     pub relays: VecMap<u64, (NodeId, u64)>,
     /// The updates to disseminate, each with its remaining number of transmissions.
-    #[serde(rename = "news")]
     pub pending_updates: Vec<(MembershipUpdate, u32)>,
 }
 

@@ -34,7 +34,6 @@ pub struct Bully {
     pub epoch: u32,
     /// The lower bound on the epoch of this node's next election, learned from `ELECTION` and `HELLO`
     /// messages.
-    #[serde(rename = "asked")]
     pub min_next_epoch: u32,
     /// The leader, if known.
     pub leader: Option<NodeId>,

@@ -15,13 +15,13 @@ pub enum CandidatePhase {
     /// The candidate has no session or no znode yet.
     Joining,
     /// The candidate is listing the znodes to find its rank.
-    Looking,
+    Listing,
     /// Another node is the leader, and the candidate has set a watch.
     Following,
     /// The candidate is the leader.
     Leading,
     /// The candidate has won, but does not act as leader because its session may have expired.
-    Doubting,
+    Suspended,
 }
 
 /// A participant that elects through the coordination service.
@@ -70,10 +70,10 @@ impl Candidate {
             Event::InDoubt
                 if self.step == CandidatePhase::Leading && fx.params().is_enabled(Rule::HoldYourHand) =>
             {
-                self.step = CandidatePhase::Doubting;
+                self.step = CandidatePhase::Suspended;
                 fx.note(Note::HoldsHand);
             }
-            Event::Confirmed if self.step == CandidatePhase::Doubting => self.become_leader(self.epoch, fx),
+            Event::Confirmed if self.step == CandidatePhase::Suspended => self.become_leader(self.epoch, fx),
             Event::Expired => {
                 (self.step, self.leader, self.znode, self.watching) =
                     (CandidatePhase::Joining, None, None, None);
@@ -133,7 +133,7 @@ impl Candidate {
             };
         }
         if self.step != CandidatePhase::Leading {
-            self.step = CandidatePhase::Looking;
+            self.step = CandidatePhase::Listing;
         }
         self.submit(ClientOperation::GetChildren { path: PARENT_PATH.to_owned(), watch: false }, fx);
     }
@@ -164,7 +164,7 @@ impl Candidate {
         let is_new = self.step != CandidatePhase::Leading;
         self.epoch = epoch;
         self.leader = Some(fx.id());
-        self.step = if is_session_valid { CandidatePhase::Leading } else { CandidatePhase::Doubting };
+        self.step = if is_session_valid { CandidatePhase::Leading } else { CandidatePhase::Suspended };
         if is_new && is_session_valid {
             fx.note(Note::Leads { epoch });
         }

@@ -80,7 +80,6 @@ pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
 pub enum Variant {
     /// Deliberately flawed: each node broadcasts a random number and the highest wins, without a quorum.
     #[default]
-    #[serde(rename = "draw")]
     RandomMax,
     /// Garcia-Molina's bully algorithm.
     Bully,
@@ -120,7 +119,6 @@ pub enum StartMode {
 pub enum RingOrder {
     /// Each node picks a random id.
     #[default]
-    #[serde(rename = "drawn")]
     Random,
     /// Increasing ids, the best case for message count.
     Ascending,
@@ -229,7 +227,6 @@ pub struct Stable {
 #[serde(rename_all = "lowercase")]
 pub enum Election {
     /// A participant in the highest-random-number algorithm.
-    #[serde(rename = "drawer")]
     RandomMax(RandomMaxNode),
     /// A participant in the bully algorithm.
     Bully(Bully),

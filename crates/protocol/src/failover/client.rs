@@ -25,19 +25,16 @@ pub struct Client {
     /// The serial of the latest write.
     pub serial: u32,
     /// The value of `serial` at boot. All later writes except the pending one have been acknowledged.
-    #[serde(rename = "before")]
     pub serial_at_boot: u32,
     /// The cached address of the active site.
     pub site: Option<NodeId>,
     /// Whether the cached address is within its TTL.
     pub is_fresh: bool,
     /// The outstanding write, if any.
-    #[serde(rename = "call")]
     pub pending: Option<PendingWrite>,
     /// The operation ids of queued commands, oldest first.
     pub queue: VecDeque<u64>,
     /// The last acknowledged write.
-    #[serde(rename = "last")]
     pub last_acknowledged: Option<Write>,
 }
 

@@ -78,7 +78,6 @@ pub struct Params {
     /// Whether failover is automatic or manual.
     pub decider: FailoverTrigger,
     /// The heartbeat interval of the active site.
-    #[serde(rename = "beat_us")]
     pub heartbeat_us: u64,
     /// The period of silence after which a site suspects its peer.
     pub detect_us: u64,

@@ -20,7 +20,6 @@ pub struct ActiveState {
     /// Whether the service has started.
     pub is_started: bool,
     /// The end of the log when the epoch began.
-    #[serde(rename = "since")]
     pub epoch_start_lsn: u64,
     /// The last log sequence number sent to the standby.
     pub sent: u64,
@@ -28,7 +27,6 @@ pub struct ActiveState {
     pub flushed: Option<u64>,
     /// The end of the log at the last heartbeat. Records up to here are resent if they are still
     /// unacknowledged at the next heartbeat.
-    #[serde(rename = "due")]
     pub resend_threshold: u64,
     /// Unacknowledged writes, each with its client and log sequence number.
     pub waiting: Vec<(NodeId, Write, u64)>,
@@ -40,7 +38,6 @@ pub struct FailoverMilestones {
     /// The time of the last message from the peer.
     pub heard_us: u64,
     /// The time at which the peer was suspected.
-    #[serde(rename = "missed_us")]
     pub detected_us: u64,
     /// The time at which the site learned that it may continue alone.
     pub decided_us: u64,
@@ -60,12 +57,10 @@ pub struct Site {
     /// The replicated log (persistent).
     pub log: Log,
     /// The log sequence number up to which the log is known to match the active site's.
-    #[serde(rename = "agreed")]
     pub matched_lsn: u64,
     /// State held only while this site is active.
     pub leading: Option<ActiveState>,
     /// Whether an operator has asked this site to become active.
-    #[serde(rename = "is_wanted")]
     pub activation_requested: bool,
     /// The local time of the last message from the peer, in microseconds.
     pub heard_us: u64,

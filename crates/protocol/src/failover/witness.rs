@@ -13,19 +13,19 @@ pub struct Witness {
     /// The latest view (persistent).
     pub view: View,
     /// The standby whose claim is pending while the active site is probed.
-    pub claimant: Option<NodeId>,
+    pub candidate: Option<NodeId>,
 }
 
 impl Witness {
     pub(super) const fn boot(stable: &Stable) -> Self {
-        Self { view: stable.view, claimant: None }
+        Self { view: stable.view, candidate: None }
     }
 
     pub(super) fn handle(&mut self, input: Input<Failover>, fx: &mut NodeEffects<'_>) {
         match input {
             Input::Message { from, body } => self.on_message(from, body, fx),
             Input::Timer(Timer::Decide) => {
-                if let Some(site) = self.claimant {
+                if let Some(site) = self.candidate {
                     self.grant_claim(site, fx);
                 }
             }
@@ -69,7 +69,7 @@ impl Witness {
         if from == active || is_planned {
             return self.grant_claim(from, fx);
         }
-        if self.claimant.replace(from).is_none() {
+        if self.candidate.replace(from).is_none() {
             fx.set_timer(Timer::Decide, fx.params().decide_us);
         }
         fx.note(Note::Asked { site: active });
@@ -83,7 +83,7 @@ impl Witness {
 
     /// Persists a view before announcing it, so that no epoch is issued twice.
     fn install_view(&mut self, view: View, fx: &mut NodeEffects<'_>) {
-        (self.view, self.claimant) = (view, None);
+        (self.view, self.candidate) = (view, None);
         fx.cancel_timer(Timer::Decide);
         fx.persist_forced(Stable { view, ..Stable::default() });
         for site in SITES {

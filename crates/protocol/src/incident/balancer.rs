@@ -29,7 +29,6 @@ pub struct Attempt {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Balancer {
     /// The last attempt number assigned.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// The shop replicas in rotation.
     pub shops: Vec<NodeId>,
@@ -110,7 +109,7 @@ impl Balancer {
             return self.send_response(&attempt, true, fx);
         };
         if span == SpanStatus::Silent && host == attempt.shop {
-            notify_console(ConsoleEvent::NoAnswer(host), fx);
+            notify_console(ConsoleEvent::CallFailed(host), fx);
         }
         if self.traces.len() < MAX_TRACES {
             self.traces.push(trace);

@@ -12,7 +12,6 @@ use super::{BALANCER_ID, IncidentNode, MONITOR_ID, NodeEffects};
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Customer {
     /// The number of the most recent request.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// Outstanding request numbers, mapped to their operation ids.
     pub open: VecMap<u64, u64>,
@@ -64,26 +63,23 @@ pub struct ConsoleEntry {
     /// The time of creation on the sender's clock, in microseconds.
     pub written_us: u64,
     /// The time of arrival on the console's clock, in microseconds.
-    #[serde(rename = "came_us")]
     pub received_us: u64,
     /// The node that sent the entry.
     pub from: NodeId,
     /// The reported event.
-    pub news: ConsoleEvent,
+    pub event: ConsoleEvent,
 }
 
 /// The console's state: received telemetry and pending operator actions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Console {
     /// The sequence number of the latest action.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// The arrival time of the latest report, and the report.
     pub report: Option<(u64, HealthReport)>,
     /// Alerts and log entries, oldest first. A repeated entry replaces the earlier one.
     pub lines: Vec<ConsoleEntry>,
     /// Unacknowledged actions with their operation ids, keyed by sequence number. Only the first is in flight.
-    #[serde(rename = "orders")]
     pub pending_actions: VecMap<u64, (u64, OperatorAction)>,
     /// The operation ids of commands that wait for the next report.
     pub watching: Vec<u64>,
@@ -106,13 +102,13 @@ impl Console {
             }
             Input::Message {
                 from,
-                body: Message::Page { written_us, news } | Message::Log { written_us, news },
+                body: Message::Page { written_us, event } | Message::Log { written_us, event },
             } => {
-                self.lines.retain(|line| (line.from, line.news) != (from, news));
-                self.lines.push(ConsoleEntry { written_us, received_us: fx.now_us(), from, news });
+                self.lines.retain(|line| (line.from, line.event) != (from, event));
+                self.lines.push(ConsoleEntry { written_us, received_us: fx.now_us(), from, event });
                 let old = self.lines.len().saturating_sub(MAX_ENTRIES);
                 self.lines.drain(..old);
-                self.is_dismissed &= !news.is_alert();
+                self.is_dismissed &= !event.is_alert();
             }
             Input::Command { op, body: Command::Watch } => self.watching.push(op),
             Input::Command { op, body: Command::Order(order) } => {

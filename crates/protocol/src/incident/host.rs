@@ -27,7 +27,6 @@ pub struct PendingRequest {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Host {
     /// The number of times the host has booted.
-    #[serde(rename = "lives")]
     pub boot_count: u32,
     /// The replica on this host, if any.
     pub replica: Option<Replica>,
@@ -181,7 +180,7 @@ impl Host {
         fx.cancel_timer(Timer::Call(number));
         let own_span = if span == SpanStatus::Ok { SpanStatus::Ok } else { SpanStatus::Failed };
         if span != SpanStatus::Ok {
-            notify_console(ConsoleEvent::NoAnswer(stock), fx);
+            notify_console(ConsoleEvent::CallFailed(stock), fx);
         }
         fx.send(from, Message::Served { number, trace: vec![(stock, span), (fx.id(), own_span)] });
     }

@@ -95,23 +95,23 @@ pub enum ConsoleEvent {
     /// Alert: customer requests are failing.
     Errors,
     /// Alert: a host does not respond to probes.
-    Silent(NodeId),
+    Unresponsive(NodeId),
     /// Alert: a replica is in a crash loop.
-    Looping(NodeId),
+    CrashLoop(NodeId),
     /// Log: a call to this host timed out or failed.
-    NoAnswer(NodeId),
+    CallFailed(NodeId),
     /// Log: the sender's replica has crashed this many times.
     Crashed(u32),
     /// Log: one more shop replica was upgraded to version 2.
     Deployed,
     /// Log: the incident is resolved.
-    Over,
+    Resolved,
 }
 
 impl ConsoleEvent {
     /// Returns whether the event pages the on-call engineer.
     pub const fn is_alert(self) -> bool {
-        matches!(self, Self::Errors | Self::Silent(_) | Self::Looping(_))
+        matches!(self, Self::Errors | Self::Unresponsive(_) | Self::CrashLoop(_))
     }
 }
 
@@ -163,9 +163,9 @@ pub enum Message {
     /// Health check results for the console.
     Report { report: HealthReport },
     /// An alert that pages the on-call engineer.
-    Page { written_us: u64, news: ConsoleEvent },
+    Page { written_us: u64, event: ConsoleEvent },
     /// A log entry for the console.
-    Log { written_us: u64, news: ConsoleEvent },
+    Log { written_us: u64, event: ConsoleEvent },
     /// The monitor's request to a host to inject the fault of an on-call scenario.
     Inject { fault: HostFault },
 }

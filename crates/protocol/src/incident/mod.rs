@@ -187,7 +187,6 @@ fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, Se
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The number of times the node has booted.
-    #[serde(rename = "lives")]
     pub boot_count: u32,
     /// The job last assigned to this host.
     pub job: Option<ServiceVersion>,
@@ -257,9 +256,9 @@ fn notify_console(event: ConsoleEvent, fx: &mut NodeEffects<'_>) {
     if let Some(console) = fx.params().console {
         let written_us = fx.now_us();
         let body = if event.is_alert() {
-            Message::Page { written_us, news: event }
+            Message::Page { written_us, event }
         } else {
-            Message::Log { written_us, news: event }
+            Message::Log { written_us, event }
         };
         fx.send(console, body);
     }

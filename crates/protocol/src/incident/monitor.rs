@@ -26,14 +26,12 @@ pub struct HostStatus {
     /// Whether the host has responded, or missed enough checks to count as down, since the monitor booted.
     pub is_known: bool,
     /// Whether a probe is outstanding.
-    #[serde(rename = "owes")]
     pub probe_pending: bool,
     /// The number of consecutive missed checks, capped at `Params::hold`.
     pub missed: u32,
     /// The host's last known replica.
     pub replica: Option<Replica>,
     /// Non-zero if the controller has restarted the replica since placing it.
-    #[serde(rename = "strikes")]
     pub restarts: u32,
     /// Whether the host has been taken out of service.
     pub is_drained: bool,
@@ -54,7 +52,6 @@ impl HostStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct IncidentMilestones {
     /// The time of the last healthy check.
-    #[serde(rename = "well_us")]
     pub last_healthy_us: u64,
     /// The time of the alert, after `Params::hold` consecutive checks found a fault.
     pub alerted_us: u64,
@@ -63,12 +60,10 @@ pub struct IncidentMilestones {
     /// The time at which requests stopped failing.
     pub recovered_us: u64,
     /// The time at which full redundancy had lasted for `Params::hold` consecutive checks.
-    #[serde(rename = "whole_us")]
     pub restored_us: u64,
     /// The host identified as the root cause.
     pub host: Option<NodeId>,
     /// The operator's actions, each with its time.
-    #[serde(rename = "orders")]
     pub actions: Vec<(u64, OperatorAction)>,
 }
 
@@ -87,28 +82,22 @@ pub struct Monitor {
     /// The monitor's view of each host.
     pub hosts: VecMap<NodeId, HostStatus>,
     /// The desired state, with one job per replica.
-    #[serde(rename = "wanted")]
     pub desired: Vec<ServiceVersion>,
     /// The numbers of successful and failed requests that the balancer reported at the last check.
     pub traffic: (u32, u32),
     /// The traces of failed attempts from the last check.
     pub traces: Vec<Trace>,
     /// The number of consecutive checks that found a fault, capped at `Params::hold`.
-    #[serde(rename = "bad")]
     pub bad_checks: u32,
     /// The time of the last healthy check.
-    #[serde(rename = "well_us")]
     pub last_healthy_us: u64,
     /// The number of consecutive healthy checks during the open incident.
-    #[serde(rename = "good")]
     pub good_checks: u32,
     /// The number of checks until another remediation is allowed.
-    #[serde(rename = "wait")]
     pub cooldown_checks: u32,
     /// The most recent incident.
     pub incident: IncidentMilestones,
     /// The sequence number of the last operator action applied.
-    #[serde(rename = "ordered")]
     pub last_action: u64,
     /// The unresponsive host whose alert was dismissed.
     pub muted: Option<NodeId>,
@@ -193,7 +182,7 @@ impl Monitor {
         }
         if self.incident.is_open() {
             self.advance_incident(root_cause, fx);
-        } else if let Some(news) =
+        } else if let Some(event) =
             root_cause.filter(|_| self.bad_checks == hold).map(|host| self.alert_for(host))
         {
             self.incident = IncidentMilestones {
@@ -201,8 +190,8 @@ impl Monitor {
                 alerted_us: fx.now_us(),
                 ..IncidentMilestones::default()
             };
-            fx.note(Note::Alerted { news });
-            notify_console(news, fx);
+            fx.note(Note::Alerted { event });
+            notify_console(event, fx);
         }
         self.reconcile(fx);
         self.publish(fx);
@@ -239,9 +228,9 @@ impl Monitor {
     fn alert_for(&self, host: NodeId) -> ConsoleEvent {
         match self.hosts.get(&host) {
             _ if self.traffic.1 > 0 => ConsoleEvent::Errors,
-            Some(status) if status.missed > 0 => ConsoleEvent::Silent(host),
+            Some(status) if status.missed > 0 => ConsoleEvent::Unresponsive(host),
             Some(HostStatus { replica: Some(replica), .. }) if replica.crashes >= CRASH_LOOP_THRESHOLD => {
-                ConsoleEvent::Looping(host)
+                ConsoleEvent::CrashLoop(host)
             }
             _ => ConsoleEvent::Errors,
         }
@@ -269,7 +258,7 @@ impl Monitor {
             None if self.incident.located_us == 0 => {
                 self.incident = IncidentMilestones::default();
                 fx.note(Note::Passed);
-                notify_console(ConsoleEvent::Over, fx);
+                notify_console(ConsoleEvent::Resolved, fx);
             }
             None if self.incident.recovered_us == 0 => {
                 self.incident.recovered_us = now_us;
@@ -283,7 +272,7 @@ impl Monitor {
         if self.good_checks == fx.params().hold {
             (self.incident.restored_us, self.good_checks) = (now_us, 0);
             fx.note(Note::Whole);
-            notify_console(ConsoleEvent::Over, fx);
+            notify_console(ConsoleEvent::Resolved, fx);
         }
     }
 

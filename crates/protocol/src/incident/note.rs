@@ -23,7 +23,7 @@ pub enum Note {
     /// A replica crashed and is backing off.
     Crashed { crashes: u32, wait_us: u64 },
     /// The monitor opened an incident after consecutive checks found a fault.
-    Alerted { news: ConsoleEvent },
+    Alerted { event: ConsoleEvent },
     /// The monitor identified the root cause.
     Located { host: NodeId },
     /// The controller restarted a replica.

@@ -26,12 +26,11 @@ pub enum Phase {
     /// Backing off before the next attempt.
     Waiting,
     /// Waiting for the `SETEX` that [`Variant::SetExFirst`] wrongly sends before `SETNX`.
-    Presetting,
+    SettingExpiry,
     /// Waiting for the lock.
-    #[serde(rename = "asking")]
     Acquiring,
     /// Deleting the key after failing to acquire it, in [`Variant::SetExFirst`].
-    Clearing,
+    DeletingKey,
     /// Waiting for the counter's value.
     Reading,
     /// Working between the read and the write.
@@ -54,7 +53,6 @@ pub struct PendingIncrement {
     /// The current phase.
     pub phase: Phase,
     /// Number of request timeouts in the current phase.
-    #[serde(rename = "silent")]
     pub timeouts: u32,
     /// The grant's fencing token, if any. It is kept after the lease ends, as a write may still be in flight.
     pub token: Option<u64>,
@@ -168,7 +166,7 @@ impl Client {
         }
         match fx.params().variant {
             Variant::None => self.enter_critical_section(None, fx),
-            Variant::SetExFirst => self.enter_phase(Phase::Presetting, fx),
+            Variant::SetExFirst => self.enter_phase(Phase::SettingExpiry, fx),
             variant if variant.uses_service() => self.acquire_via_service(fx),
             _ => self.enter_phase(Phase::Acquiring, fx),
         }
@@ -206,18 +204,18 @@ impl Client {
             return self.on_lease_expired(fx);
         }
         match (self.phase(), command) {
-            (Some(Phase::Presetting), StoreCommand::SetEx) => self.enter_phase(Phase::Acquiring, fx),
+            (Some(Phase::SettingExpiry), StoreCommand::SetEx) => self.enter_phase(Phase::Acquiring, fx),
             (Some(Phase::Acquiring), StoreCommand::SetNx) if fx.params().variant == Variant::Redlock => {
                 self.on_vote(from, is_ok, fx);
             }
             (Some(Phase::Acquiring), StoreCommand::SetNx) if is_ok => self.on_grant(token, fx),
             (Some(Phase::Acquiring), StoreCommand::SetNx) if fx.params().variant == Variant::SetExFirst => {
-                self.enter_phase(Phase::Clearing, fx);
+                self.enter_phase(Phase::DeletingKey, fx);
             }
             // Ignore a denial from an old primary: the new primary's grant may be in flight.
             (Some(Phase::Acquiring), StoreCommand::SetNx) if from != self.primary => {}
             (Some(Phase::Acquiring), StoreCommand::SetNx) => self.back_off(fx),
-            (Some(Phase::Clearing), StoreCommand::Del) => self.back_off(fx),
+            (Some(Phase::DeletingKey), StoreCommand::Del) => self.back_off(fx),
             (Some(Phase::Releasing), StoreCommand::Del) => self.on_released(fx),
             _ => {}
         }
@@ -337,7 +335,8 @@ impl Client {
             }
             Phase::Releasing => self.on_released(fx),
             // A write in flight must wait for its response to learn whether it applied.
-            Phase::Writing | Phase::Waiting | Phase::Presetting | Phase::Clearing | Phase::Jeopardy => {}
+            Phase::Writing | Phase::Waiting | Phase::SettingExpiry | Phase::DeletingKey | Phase::Jeopardy => {
+            }
         }
     }
 
@@ -421,10 +420,10 @@ impl Client {
         Some(match job.phase {
             Phase::Waiting | Phase::Working | Phase::Jeopardy => return None,
             Phase::Acquiring | Phase::Releasing if params.variant.uses_service() => return None,
-            Phase::Presetting => (service, Message::SetEx { owner, ttl_us: params.ttl_us }),
+            Phase::SettingExpiry => (service, Message::SetEx { owner, ttl_us: params.ttl_us }),
             Phase::Acquiring if params.variant == Variant::LocalMutex => (service, Message::Lock { owner }),
             Phase::Acquiring => (service, Message::SetNx { owner, ttl_us: params.key_ttl_us() }),
-            Phase::Clearing => (service, Message::Del { owner }),
+            Phase::DeletingKey => (service, Message::Del { owner }),
             Phase::Reading => (
                 params.resource(),
                 Message::Read { owner, token: fencing_token.filter(|_| params.fences_reads) },
@@ -462,7 +461,7 @@ impl Client {
         (self.epoch, self.primary) = (epoch, primary);
         let awaits_store = matches!(
             self.phase(),
-            Some(Phase::Presetting | Phase::Acquiring | Phase::Clearing | Phase::Releasing)
+            Some(Phase::SettingExpiry | Phase::Acquiring | Phase::DeletingKey | Phase::Releasing)
         );
         if awaits_store && let Some(job) = self.job.as_mut() {
             job.timeouts = 0;

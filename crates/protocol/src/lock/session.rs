@@ -41,13 +41,13 @@ pub enum RecipeStep {
     /// Reading the parent to see whether the previous holder released cleanly.
     Checking,
     /// Waiting out the lock-delay.
-    Delaying,
+    LockDelay,
     /// Incrementing the generation number, which serves as the fencing token.
-    Numbering,
+    IncrementingGeneration,
     /// Deleting its znode.
     Deleting,
     /// Waiting for the session to be confirmed, because the read that granted the lock may be stale.
-    Doubting,
+    Suspended,
 }
 
 /// A lock client's coordination session and recipe state.
@@ -124,7 +124,7 @@ impl LockSession {
     fn increment_generation(&mut self, fx: &mut NodeEffects<'_>) {
         let (path, data) = (LOCK_ROOT.to_owned(), "held".to_owned());
         self.start_step(
-            RecipeStep::Numbering,
+            RecipeStep::IncrementingGeneration,
             ClientOperation::SetData { path, data, guard: Precondition::Any },
             fx,
         );
@@ -240,7 +240,7 @@ impl Client {
             (RecipeStep::Listing, OpResult::Children(names)) => self.check_queue_position(&names, fx),
             (RecipeStep::Watching, OpResult::Exists(None)) => self.on_watch_fired(fx),
             (RecipeStep::Checking, OpResult::Data { data, .. }) => self.on_parent_read(&data, fx),
-            (RecipeStep::Numbering, OpResult::Set { version }) => {
+            (RecipeStep::IncrementingGeneration, OpResult::Set { version }) => {
                 self.on_service_grant(Some(u64::from(version)), fx);
             }
             (RecipeStep::Deleting, _) => {
@@ -303,7 +303,7 @@ impl Client {
     fn on_parent_read(&mut self, data: &str, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
         if data == "held" && fx.params().lock_delay_us > 0 && fx.params().is_enabled(Rule::LockDelay) {
-            service.step = RecipeStep::Delaying;
+            service.step = RecipeStep::LockDelay;
             fx.note(Note::LockDelay);
             return fx.set_timer(Timer::LockDelay, fx.params().lock_delay_us);
         }
@@ -312,7 +312,7 @@ impl Client {
 
     pub(super) fn on_lock_delay_elapsed(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(service) = &mut self.service else { return };
-        if matches!(service.step, RecipeStep::Checking | RecipeStep::Delaying) {
+        if matches!(service.step, RecipeStep::Checking | RecipeStep::LockDelay) {
             service.increment_generation(fx);
         }
     }
@@ -322,7 +322,7 @@ impl Client {
         let (Some(service), Some(owner)) = (self.service.as_mut(), owner) else { return };
         // A persistent znode does not depend on the session.
         if fx.params().variant != Variant::ZnodePersistent && !service.client.is_session_confirmed() {
-            service.step = RecipeStep::Doubting;
+            service.step = RecipeStep::Suspended;
             return;
         }
         service.step = RecipeStep::Idle;
@@ -362,7 +362,7 @@ impl Client {
     }
 
     fn on_session_confirmed(&mut self, fx: &mut NodeEffects<'_>) {
-        if self.step() == RecipeStep::Doubting {
+        if self.step() == RecipeStep::Suspended {
             return self.revalidate_grant(fx);
         }
         if fx.is_overdue(&Timer::Lease) {

@@ -41,17 +41,14 @@ pub struct TaskState {
     /// The attempts in progress: the original and any backup.
     pub runs: Vec<Attempt>,
     /// The worker that completed the task.
-    #[serde(rename = "done")]
     pub completed_by: Option<NodeId>,
     /// The worker that caches the partition's counts in memory (reduce tasks only).
-    #[serde(rename = "home")]
     pub cached_on: Option<NodeId>,
     /// The blocks of the output file (reduce tasks only).
     pub file: Vec<BlockId>,
     /// The counts, if output is kept in memory (reduce tasks only).
     pub counts: Option<Lines>,
     /// Whether the output file is complete and fully replicated (reduce tasks only).
-    #[serde(rename = "is_safe")]
     pub is_finalized: bool,
 }
 
@@ -65,7 +62,6 @@ impl TaskState {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct JobResult {
     /// The job number, or 0 if no job has completed.
-    #[serde(rename = "turn")]
     pub job: u32,
     /// The blocks of each partition's output file.
     pub files: Vec<Vec<BlockId>>,
@@ -77,7 +73,6 @@ pub struct JobResult {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Master {
     /// The number of jobs started (durable).
-    #[serde(rename = "turn")]
     pub jobs_started: u32,
     /// The job whose map output and counts the workers hold. This is an earlier job if its cached results are
     /// being reused.
@@ -96,7 +91,6 @@ pub struct Master {
     /// deleted blocks.
     pub beats: VecMap<NodeId, (u32, u32)>,
     /// The block copies in progress, with their destinations.
-    #[serde(rename = "copies")]
     pub pending_copies: VecSet<(BlockId, NodeId)>,
     /// The input blocks that no live worker holds.
     pub missing: VecSet<u16>,
@@ -107,7 +101,6 @@ pub struct Master {
     /// The result of the last completed job (durable).
     pub outcome: JobResult,
     /// The operation IDs of the commands that wait for the current job to end.
-    #[serde(rename = "asked")]
     pub pending_ops: Vec<u64>,
 }
 

@@ -163,12 +163,10 @@ impl Params {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The worker's boot count.
-    #[serde(rename = "life")]
     pub incarnation: u32,
     /// The worker's stored blocks.
     pub blocks: faultscope_core::collections::VecMap<BlockId, Lines>,
     /// The number of jobs that the master has started.
-    #[serde(rename = "turn")]
     pub jobs_started: u32,
     /// Whether the master has finished distributing the input.
     pub is_placed: bool,

@@ -54,7 +54,6 @@ pub struct ReduceOutput {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Worker {
     /// The boot count (durable).
-    #[serde(rename = "life")]
     pub incarnation: u32,
     /// The number of heartbeats sent in this incarnation.
     pub beat: u32,

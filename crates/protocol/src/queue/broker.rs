@@ -23,10 +23,8 @@ pub struct Follower {
     /// The follower's log end offset.
     pub end: u64,
     /// The high watermark last sent to the follower.
-    #[serde(rename = "told")]
     pub sent_high_watermark: u64,
     /// The offset to reach before the lag timer expires, or `None` if the follower is caught up.
-    #[serde(rename = "goal")]
     pub catch_up_offset: Option<u64>,
 }
 
@@ -55,23 +53,18 @@ pub struct Replica {
     /// The leader's epoch.
     pub epoch: u32,
     /// The log end offset when this replica became leader.
-    #[serde(rename = "led_from")]
     pub epoch_start_offset: u64,
     /// The in-sync replicas.
     pub isr: VecSet<NodeId>,
     /// The ISR proposed to the controller, with each broker's incarnation.
-    #[serde(rename = "wanted")]
     pub proposed_isr: Option<Vec<(NodeId, u32)>>,
     /// The progress of each follower (leader only).
     pub followers: VecMap<NodeId, Follower>,
     /// Producer state by producer ID (leader only).
-    #[serde(rename = "senders")]
     pub producers: VecMap<u32, ProducerState>,
     /// The fetches waiting for new records, as offsets by requester.
-    #[serde(rename = "parked")]
     pub pending_fetches: VecMap<NodeId, u64>,
     /// The responses to send once an offset commits, as `(offset, recipient, response)`.
-    #[serde(rename = "awaiting")]
     pub pending_acks: Vec<(u64, NodeId, Message)>,
 }
 

@@ -61,14 +61,12 @@ pub struct Consumer {
     /// The cached leader metadata.
     pub leaders: Leaders,
     /// The number of metadata requests sent, used to query brokers round-robin.
-    #[serde(rename = "asked")]
     pub metadata_requests: u32,
     /// The member epoch, or 0 if not in the group.
     pub epoch: u32,
     /// The partitions that the consumer believes it owns, with their fetch positions.
     pub owned: VecMap<TopicPartition, u64>,
     /// Whether the current batch's partition was revoked and must be released after the batch.
-    #[serde(rename = "lets_go")]
     pub is_revoking: bool,
     /// The phase of the poll loop.
     pub phase: Phase,
@@ -77,7 +75,6 @@ pub struct Consumer {
     /// The operation IDs of the pending poll commands, oldest first.
     pub polls: VecDeque<u64>,
     /// The application state (durable).
-    #[serde(rename = "built")]
     pub app_state: AppState,
 }
 

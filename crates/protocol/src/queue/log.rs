@@ -10,7 +10,6 @@ pub struct RecordId {
     /// The operation ID of the command that produced the record.
     pub op: u64,
     /// The record's index within that command.
-    #[serde(rename = "place")]
     pub index: u32,
 }
 

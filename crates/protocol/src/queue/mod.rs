@@ -119,10 +119,8 @@ pub struct Params {
     /// The number of extra requests prepared ahead of sending (`queue.buffering.backpressure.threshold` in
     /// librdkafka). A rejected record is retried after them. With 0 it is retried first, as in the Java
     /// client.
-    #[serde(rename = "ahead")]
     pub prepared_requests: u8,
     /// The record value that a leader rejects once with a retriable error; 0 for none.
-    #[serde(rename = "refused")]
     pub rejected_value: u32,
     /// Whether producers have a `transactional.id`.
     pub transactions: bool,

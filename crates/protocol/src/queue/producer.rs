@@ -40,7 +40,6 @@ pub struct PendingSend {
     /// Whether the transaction should commit.
     pub is_commit: bool,
     /// Whether to restart the command when this attempt ends.
-    #[serde(rename = "is_redone")]
     pub should_restart: bool,
     /// The current phase.
     pub step: SendPhase,
@@ -69,15 +68,12 @@ pub struct Producer {
     /// The producer ID and epoch, once assigned.
     pub id: Option<(u32, u32)>,
     /// The next sequence number of each partition.
-    #[serde(rename = "next")]
     pub next_sequence: Vec<u32>,
     /// The unacknowledged records, in send order.
-    #[serde(rename = "sending")]
     pub unacked: Vec<PendingRecord>,
     /// The pending commands, oldest first. Transactions run one at a time.
     pub jobs: VecDeque<PendingSend>,
     /// The number of metadata requests sent, used to query brokers round-robin.
-    #[serde(rename = "asked")]
     pub metadata_requests: u32,
 }
 

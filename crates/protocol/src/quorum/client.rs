@@ -19,7 +19,6 @@ use super::{NodeEffects, Quorum, Rule, Stable, Versioning};
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Waiting for R responses.
-    #[serde(rename = "asking")]
     Querying,
     /// Waiting for W acknowledgements.
     Storing,
@@ -35,7 +34,6 @@ pub struct Operation {
     /// The current phase.
     pub phase: Phase,
     /// The query responses, by server.
-    #[serde(rename = "answers")]
     pub responses: VecMap<NodeId, Records>,
     /// The records being written or written back.
     pub records: Records,
@@ -59,7 +57,6 @@ const MAX_PAST_READS: usize = 6;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The boot count (durable).
-    #[serde(rename = "life")]
     pub incarnation: u32,
     /// The operation in progress.
     pub call: Option<Operation>,

@@ -74,7 +74,6 @@ pub struct Params {
     /// The number of keys in the generated workload.
     pub keys: u8,
     /// The delay before a client retries or contacts fallback servers.
-    #[serde(rename = "patience_us")]
     pub retry_us: u64,
     /// The timeout of a whole operation.
     pub timeout_us: u64,
@@ -131,7 +130,6 @@ impl Params {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The client's boot count, which keeps versions unique across restarts.
-    #[serde(rename = "life")]
     pub incarnation: u32,
     /// The server's records, by key.
     pub store: VecMap<u8, Records>,

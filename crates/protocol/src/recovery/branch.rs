@@ -20,19 +20,15 @@ const MAX_INDEPENDENT_CHECKPOINTS: usize = 23;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct BranchStorage {
     /// The incarnation number: the number of rollbacks so far.
-    #[serde(rename = "life")]
     pub incarnation: u32,
     /// The latest known incarnation of each peer.
-    #[serde(rename = "lives")]
     pub peer_incarnations: VecMap<NodeId, u32>,
     /// The peers that have not acknowledged a rollback, each with the lowest sent total that an
     /// unacknowledged rollback restored.
-    #[serde(rename = "undone")]
     pub unacked_rollbacks: VecMap<NodeId, u32>,
     /// The highest checkpoint number seen, so that none is reused.
     pub newest: u32,
     /// The number of the latest permanent checkpoint.
-    #[serde(rename = "line")]
     pub recovery_line: u32,
     /// The checkpoints that may still be needed, oldest first.
     pub checkpoints: Vec<Checkpoint>,
@@ -55,7 +51,6 @@ pub struct CheckpointRound {
     /// The checkpoint number.
     pub number: u32,
     /// The reports received so far, by branch.
-    #[serde(rename = "states")]
     pub reports: VecMap<NodeId, CheckpointReport>,
 }
 
@@ -71,10 +66,8 @@ pub struct BankBranch {
     /// The number of the last order answered for each client.
     pub answered: VecMap<NodeId, u32>,
     /// The tentative checkpoint whose outcome is still unknown.
-    #[serde(rename = "waits_for")]
     pub tentative: Option<u32>,
     /// The messages deferred until that outcome is known.
-    #[serde(rename = "held")]
     pub deferred: Vec<(NodeId, Message)>,
     /// The marker snapshot in progress, if any.
     pub recording: Option<SnapshotInProgress>,

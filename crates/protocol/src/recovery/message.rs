@@ -45,13 +45,11 @@ impl faultscope_core::Command for Order {
 pub struct CheckpointReport {
     /// The incarnation of each branch as known to the reporter. Reports that disagree do not form a
     /// consistent cut.
-    #[serde(rename = "lives")]
     pub incarnations: VecMap<NodeId, u32>,
     /// The balance in the checkpoint.
     pub balance: u32,
     /// This branch's contribution to the money in flight, which may be negative. Only the sum over all
     /// branches is meaningful.
-    #[serde(rename = "moving")]
     pub in_flight: i32,
 }
 

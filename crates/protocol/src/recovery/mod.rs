@@ -75,7 +75,6 @@ pub struct Params {
     /// The interval between checkpoints.
     pub interval_us: u64,
     /// The timeout for retransmitting a message or aborting a checkpoint.
-    #[serde(rename = "patience_us")]
     pub timeout_us: u64,
 }
 

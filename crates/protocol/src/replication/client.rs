@@ -44,14 +44,12 @@ pub struct Client {
     /// The queued commands, with their operation IDs, oldest first.
     pub queue: VecDeque<(u64, Command)>,
     /// The server and result of the last read, until the next operation starts.
-    #[serde(rename = "found")]
     pub last_read: Option<(NodeId, Option<Write>)>,
     /// The write just cancelled, until the next operation starts.
     pub cancelled: Option<Write>,
     /// The last acknowledged write.
     pub last: Option<AckedWrite>,
     /// The last write acknowledged by the previous primary, which a failover may have lost.
-    #[serde(rename = "followed")]
     pub last_before_failover: Option<AckedWrite>,
 }
 

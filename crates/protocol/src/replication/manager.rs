@@ -18,12 +18,10 @@ pub struct Manager {
     /// Whether the primary has acknowledged its promotion.
     pub is_confirmed: bool,
     /// The previous primary.
-    #[serde(rename = "old")]
     pub old_primary: Option<NodeId>,
     /// Whether this is a planned handover, which excludes the previous primary as a candidate.
     pub is_handover: bool,
     /// The reported log positions, in order of arrival.
-    #[serde(rename = "answers")]
     pub positions: Vec<(NodeId, Position)>,
 }
 

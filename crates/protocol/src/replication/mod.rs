@@ -89,14 +89,12 @@ pub struct Params {
     pub wait_for: u16,
     /// The number of standbys, lowest IDs first, whose confirmations count. The rest replicate
     /// asynchronously.
-    #[serde(rename = "named")]
     pub sync_candidates: u16,
     /// The point at which a standby confirms a write.
     pub confirm: ConfirmLevel,
     /// The number of servers that must report their log position before a promotion.
     pub ask: u16,
     /// The method of transferring records to standbys.
-    #[serde(rename = "copying")]
     pub mode: ReplicationMode,
     /// The time that a standby takes to apply a record.
     pub apply_us: u64,

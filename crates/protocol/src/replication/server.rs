@@ -49,7 +49,6 @@ impl StandbyProgress {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PrimaryState {
     /// The first LSN of the current epoch.
-    #[serde(rename = "since")]
     pub epoch_start_lsn: u64,
     /// The progress of each standby.
     pub standbys: VecMap<NodeId, StandbyProgress>,
@@ -79,7 +78,7 @@ pub struct Server {
     /// Whether a snapshot request is outstanding.
     pub awaits_copy: bool,
     /// Whether the standby has presumed the primary dead and stopped pulling snapshots.
-    pub has_given_up: bool,
+    pub has_stopped_replication: bool,
 }
 
 impl Server {
@@ -94,7 +93,7 @@ impl Server {
             rows: VecMap::new(),
             leading: None,
             awaits_copy: false,
-            has_given_up: false,
+            has_stopped_replication: false,
         };
         server.apply(u64::MAX);
         if server.primary == Some(fx.id()) {
@@ -447,7 +446,7 @@ impl Server {
     // Snapshot replication
 
     fn schedule_pull(&self, fx: &mut NodeEffects<'_>) {
-        if fx.params().mode == ReplicationMode::Pull && !self.has_given_up {
+        if fx.params().mode == ReplicationMode::Pull && !self.has_stopped_replication {
             fx.set_timer(Timer::Pull, fx.params().pull_us);
         }
     }
@@ -457,7 +456,7 @@ impl Server {
     fn pull(&mut self, fx: &mut NodeEffects<'_>) {
         let Some(primary) = self.primary.filter(|_| self.leading.is_none()) else { return };
         if self.awaits_copy && !fx.params().is_enabled(Rule::PullAgain) {
-            self.has_given_up = true;
+            self.has_stopped_replication = true;
             return fx.note(Note::GaveUp { primary });
         }
         if self.awaits_copy {

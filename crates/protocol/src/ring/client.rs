@@ -32,7 +32,6 @@ pub struct Operation {
     key: u32,
     item: Option<Item>,
     tries: u32,
-    #[serde(rename = "asked")]
     target: Option<NodeId>,
     missing: VecSet<NodeId>,
 }

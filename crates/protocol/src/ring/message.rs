@@ -234,7 +234,6 @@ pub enum RejectReason {
     /// The node is already a member.
     AlreadyAMember,
     /// The coordinator cannot leave or be removed, since no other node can order changes.
-    #[serde(rename = "steward")]
     Coordinator,
     /// The node already has a join or leave pending.
     Busy,

@@ -277,7 +277,6 @@ pub struct Placement {
     scheme: PlacementScheme,
     nodes: Vec<String>,
     points: Vec<VirtualNode>,
-    #[serde(rename = "settled")]
     bounded: BoundedAssignment,
 }
 
@@ -628,15 +627,12 @@ pub struct BalanceStats {
     /// The sum of all loads.
     pub total: u64,
     /// The smallest load.
-    #[serde(rename = "least")]
     pub min: u64,
     /// The greatest load.
-    #[serde(rename = "most")]
     pub max: u64,
     /// The mean load, in thousandths, rounded down.
     pub mean_milli: u64,
     /// The ratio of maximum to mean load, in millionths; 0 if there is no load.
-    #[serde(rename = "most_to_mean_ppm")]
     pub max_to_mean_ppm: u64,
     /// The coefficient of variation (standard deviation of the population over the mean), in millionths.
     pub variation_ppm: u64,

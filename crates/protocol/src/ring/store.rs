@@ -23,10 +23,8 @@ pub struct Store {
     items: Items,
     outgoing: VecMap<NodeId, OutgoingTransfer>,
     writes: VecMap<NodeId, PendingWrite>,
-    #[serde(rename = "want")]
     pending_change: Option<PendingChange>,
     refused: Option<RejectReason>,
-    #[serde(rename = "steward")]
     pub(super) coordinator: Option<ViewCoordinator>,
 }
 

@@ -81,7 +81,6 @@ pub struct Membership {
     /// The members before the pending change, in join order.
     pub members: Vec<NodeId>,
     /// The members declared dead whose removal is incomplete.
-    #[serde(rename = "gone")]
     pub dead: VecSet<NodeId>,
     /// The nodes that left, were removed or had their join aborted. IDs are never reused, so a delayed join
     /// request cannot readmit them.

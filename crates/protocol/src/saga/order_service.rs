@@ -14,10 +14,8 @@ use super::{CoordinationStyle, NodeEffects, Order, Rule, Saga};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Progress {
     /// The action currently being requested.
-    #[serde(rename = "act")]
     pub action: StepAction,
     /// Services that have not yet completed the action, in request order.
-    #[serde(rename = "left")]
     pub pending: Vec<NodeId>,
 }
 
@@ -27,7 +25,6 @@ pub struct OrderService {
     /// The orders in progress.
     pub open: VecMap<Order, Progress>,
     /// The last outcome sent to each client, as (order number, whether it succeeded).
-    #[serde(rename = "told")]
     pub last_outcomes: VecMap<NodeId, (u32, bool)>,
 }
 

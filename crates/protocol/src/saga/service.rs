@@ -47,7 +47,6 @@ pub struct Service {
     /// The account balance.
     pub balance: i32,
     /// Number of seats or rooms available.
-    #[serde(rename = "places")]
     pub stock: i32,
     /// Whether this is a seller rather than the payment service.
     pub is_seller: bool,

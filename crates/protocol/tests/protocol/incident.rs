@@ -136,8 +136,8 @@ fn manual_remediation_waits_for_operator() {
     cluster.crash(n(4));
     assert!(count_failed_purchases(&mut cluster, 2_000_000) > 5);
     let IncidentNode::Console(console) = cluster.node(c(2)) else { panic!("c2 is not the console") };
-    let has_entry = |event: ConsoleEvent| console.lines.iter().any(|line| line.news == event);
-    assert!(has_entry(ConsoleEvent::Errors) && has_entry(ConsoleEvent::NoAnswer(n(4))), "{console:?}");
+    let has_entry = |event: ConsoleEvent| console.lines.iter().any(|line| line.event == event);
+    assert!(has_entry(ConsoleEvent::Errors) && has_entry(ConsoleEvent::CallFailed(n(4))), "{console:?}");
     cluster.command(c(2), Command::Order(OperatorAction::Drain(n(4))));
     cluster.advance_by(1_000_000);
     assert_eq!(count_failed_purchases(&mut cluster, 1_000_000), 0);

@@ -170,7 +170,7 @@ fn lost_snapshot_stops_replication_unless_retried() {
         cluster.fire(n(2), Timer::Pull);
         cluster.in_flight.clear();
         cluster.fire(n(2), Timer::Pull);
-        assert_eq!(server(&cluster, 2).has_given_up, gives_up);
+        assert_eq!(server(&cluster, 2).has_stopped_replication, gives_up);
     }
 }
 

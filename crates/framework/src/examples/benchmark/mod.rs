@@ -90,6 +90,7 @@ pub static LARGE_CLUSTER_LAB: Lab = Lab {
     lessons: &[],
     lesson_redirects: &[],
     renamed_lessons: &[],
+    renamed_fields: &[],
     tools: &[],
     experiments: &[],
     products: &[],

@@ -68,11 +68,12 @@ impl Player {
     /// Opens a lesson's run, positioned before the first step.
     ///
     /// # Errors
-    /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property.
+    /// Returns [`LessonError`] if the run cannot be opened or a step names an unknown property or a renamed
+    /// field.
     pub fn new(lab: &'static Lab, lesson: &Lesson) -> Result<(Session, Self), LessonError> {
         let mut session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
         for step in &lesson.steps {
-            check_properties(step, &session)?;
+            check_predicates(step, &session)?;
         }
         let config = session.run().config();
         // A server that joins later is not among the nodes that boot.
@@ -399,13 +400,15 @@ fn rewind_for_transition(
     transition
 }
 
-/// Rejects predicates on properties that the variant does not check, since they could never match.
-fn check_properties(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+/// Rejects predicates on properties that the variant does not check, and on renamed fields, since they could
+/// never match.
+fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
     let known: Vec<&'static str> = session.properties().iter().map(|property| property.id).collect();
     let goal = step.goal.iter();
     let predicates = step
         .directives
         .iter()
+        .chain(step.goal.iter().flat_map(|goal| &goal.solution))
         .filter(|directive| directive.kind != DirectiveKind::Do)
         .map(|directive| (directive.line, &directive.source));
     for (line, source) in predicates.chain(goal.map(|goal| (goal.line, &goal.condition))) {
@@ -419,6 +422,9 @@ fn check_properties(step: &LessonStep, session: &Session) -> Result<(), LessonEr
             parse_predicate(source, &placeholders).map_err(|kind| LessonError::new(line, kind))?;
         if let Some(id) = predicate.properties().find(|id| !known.contains(id)) {
             return Err(LessonError::new(line, LessonErrorKind::UnknownProperty(id.to_owned(), known)));
+        }
+        if let Some(field) = predicate.renamed_field(session.lab()) {
+            return Err(LessonError::new(line, LessonErrorKind::RenamedField(field)));
         }
     }
     Ok(())

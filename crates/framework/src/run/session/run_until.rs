@@ -5,7 +5,7 @@ use faultscope_sim::{IndexEntry, Status, Step, StepKind};
 
 use super::Session;
 use crate::lab::i18n::{Lang, unknown_name_message};
-use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher};
+use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RenamedField};
 use crate::strings;
 
 /// A kind of step at which seeking stops.
@@ -39,6 +39,8 @@ pub enum PredicateError {
     UnknownNode(NodeId),
     /// An unknown state field, and the known fields.
     UnknownField(String, Vec<String>),
+    /// The former name of a state key or value.
+    RenamedField(RenamedField),
     /// An unknown property, and the properties that the variant checks.
     UnknownProperty(String, Vec<&'static str>),
 }
@@ -53,6 +55,7 @@ impl PredicateError {
                 let known: Vec<&str> = known.iter().map(String::as_str).collect();
                 unknown_name_message(strings::UNKNOWN_FIELD, word, &known, lang)
             }
+            Self::RenamedField(field) => field.message(lang),
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
             }
@@ -207,6 +210,9 @@ impl Session {
         let properties: Vec<&'static str> = self.properties().iter().map(|property| property.id).collect();
         if let Some(id) = predicate.properties().find(|id| !properties.contains(id)) {
             return Err(PredicateError::UnknownProperty(id.to_owned(), properties));
+        }
+        if let Some(field) = predicate.renamed_field(self.lab()) {
+            return Err(PredicateError::RenamedField(field));
         }
         let fields = self.state_keys();
         let is_unknown = |key: &&str| !fields.is_empty() && fields.iter().all(|known| known != key);

@@ -44,22 +44,22 @@ fn balancer_state(balancer: &Balancer) -> Value {
     json!({
         "active": balancer.is_active,
         "up": available_count(balancer),
-        "out": unavailable.map(|backend| backend.id).collect::<Vec<_>>(),
+        "unavailable": unavailable.map(|backend| backend.id).collect::<Vec<_>>(),
         "open": by_server(|_, backend| u64::from(backend.open)),
-        "share": by_server(share_percent),
-        "warmth": by_server(|_, backend| u64::from(backend.slow_start_tenths)),
+        "share_percent": by_server(share_percent),
+        "slow_start_tenths": by_server(|_, backend| u64::from(backend.slow_start_tenths)),
         "retries": balancer.calls.values().filter(|call| call.servers.len() > 1).count() as u64,
-        "last": balancer.backends.get(usize::from(balancer.last_picked)).map(|backend| backend.id),
-        "row": balancer.consecutive_picks,
-        "reads": balancer.reads,
+        "last_picked": balancer.backends.get(usize::from(balancer.last_picked)).map(|backend| backend.id),
+        "consecutive_picks": balancer.consecutive_picks,
+        "counters_read": balancer.reads,
     })
 }
 
 fn server_state(server: &Server) -> Value {
     json!({
-        "working": server.working.len() as u64,
+        "in_progress": server.working.len() as u64,
         "queue": server.queue.len() as u64,
-        "fails": server.fails || server.hangs,
+        "failing": server.fails || server.hangs,
     })
 }
 
@@ -69,7 +69,7 @@ fn client_state(client: &Client) -> Value {
         "failed": client.failed,
         "open": client.open.len() as u64,
         "users": client.users,
-        "rate": client.rate,
+        "rate_per_s": client.rate,
         "address": client.address,
     })
 }

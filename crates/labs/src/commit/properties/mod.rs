@@ -161,7 +161,6 @@ fn decision_label(decision: Decision) -> String {
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 struct FaultFreeCommitMonitor {
     tracker: TransactionTracker,
-    #[serde(rename = "touched")]
     exempt: VecSet<TransactionId>,
     last_fault_us: Option<u64>,
 }
@@ -260,7 +259,6 @@ fn is_failure(action: &Action, world: World<'_>) -> bool {
 struct MoneyConservation {
     tracker: TransactionTracker,
     changes: VecMap<NodeId, i128>,
-    #[serde(rename = "in_between")]
     partial_changes: VecMap<TransactionId, i128>,
 }
 

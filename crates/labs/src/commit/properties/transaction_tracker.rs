@@ -48,7 +48,6 @@ pub(super) struct TransactionHistory {
     /// Each participant's net balance change on COMMIT.
     pub(super) parts: VecMap<NodeId, i64>,
     /// Time of each participant's first YES vote, in microseconds.
-    #[serde(rename = "yes")]
     pub(super) yes_votes: VecMap<NodeId, u64>,
     /// Each node's first decision.
     pub(super) decided: VecMap<NodeId, Decision>,
@@ -90,7 +89,6 @@ impl TransactionHistory {
 /// One node's decision records that are not yet durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 struct PendingDecisions {
-    #[serde(rename = "seen")]
     last_seen_lsn: u64,
     waiting: Vec<(u64, TransactionId, Decision)>,
 }
@@ -98,7 +96,6 @@ struct PendingDecisions {
 /// The votes and decisions observed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct TransactionTracker {
-    #[serde(rename = "cases")]
     histories: VecMap<TransactionId, TransactionHistory>,
     disks: VecMap<NodeId, PendingDecisions>,
     began: u64,

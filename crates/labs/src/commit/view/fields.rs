@@ -84,7 +84,10 @@ fn put_participant(node: Node<'_>, participant: &Participant, put: &mut FieldWri
         blocked.map(|(&id, _)| (id.to_string(), json!(query::blocked_since_us(node, participant, id))));
     put("blocked_since_us", since.collect::<Map<_, _>>().into());
     let asked = participant.transactions.iter().filter(|(_, txn)| txn.inquiries > 0);
-    put("asked", asked.map(|(id, txn)| (id.to_string(), json!(txn.inquiries))).collect::<Map<_, _>>().into());
+    put(
+        "inquiries",
+        asked.map(|(id, txn)| (id.to_string(), json!(txn.inquiries))).collect::<Map<_, _>>().into(),
+    );
     let reports = participant.transactions.iter().filter(|(_, txn)| !txn.termination.reports.is_empty());
     let reports = reports.map(|(id, txn)| {
         let states = txn.termination.reports.iter();

@@ -66,7 +66,7 @@ fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>)
     let Some(on_call) = on_call_state(world).filter(|_| notifier_is_up && is_steady(world, quiet)) else {
         return Observation::NotApplicable;
     };
-    if on_call.is_unwatched || on_call.firing.contains(&(AlertKind::Down, dead.id)) {
+    if on_call.is_monitor_down || on_call.firing.contains(&(AlertKind::Down, dead.id)) {
         return Observation::Held;
     }
     let ms = (world.now_us() - dead.since_us) / 1_000;
@@ -94,13 +94,13 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
     }
     let monitor = step.node.and_then(|id| world.node(id)).and_then(Node::machine);
     let Some(MonitoringNode::Monitor(monitor)) = monitor else { return Observation::NotApplicable };
-    match (&faulty_services(world)[..], monitor.culprit) {
+    match (&faulty_services(world)[..], monitor.root_cause) {
         ([], None) => Observation::Held,
-        ([service], Some(culprit)) if is_steady(world, quiet) => {
-            if *service == culprit {
+        ([service], Some(root_cause)) if is_steady(world, quiet) => {
+            if *service == root_cause {
                 return Observation::Held;
             }
-            Observation::violated(evidence::RootCause { culprit: &culprit, service: &service })
+            Observation::violated(evidence::RootCause { culprit: &root_cause, service: &service })
         }
         _ => Observation::NotApplicable,
     }

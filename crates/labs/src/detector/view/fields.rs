@@ -11,30 +11,30 @@ use crate::detector::query::peers_with_status;
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let Some(member) = node.machine() else {
         let generation = node.durable().map_or(0, |stable| stable.boot_count);
-        return Map::from_iter([("life".to_owned(), json!(generation))]);
+        return Map::from_iter([("generation".to_owned(), json!(generation))]);
     };
     let method = node.params().map(|params| params.method).unwrap_or_default();
     let by_peer = |metric: fn(&Peer) -> u32| -> Map<String, Value> {
         member.peers.iter().map(|(id, peer)| (id.to_string(), json!(metric(peer)))).collect()
     };
     let value = json!({
-        "life": member.generation,
+        "generation": member.generation,
         "hangs": member.hangs,
         "unplugged": member.is_unplugged,
         "trusts": peers_with_status(member, PeerStatus::Trusted),
         "suspects": peers_with_status(member, PeerStatus::Suspected),
         "mistakes": member.peers.values().map(|peer| peer.mistakes).sum::<u32>(),
-        "lives": by_peer(|peer| peer.generation),
+        "peer_generations": by_peer(|peer| peer.generation),
     });
     let method_fields = match method {
         DetectionMethod::Heartbeat => json!({}),
-        DetectionMethod::Ping => json!({ "missed": by_peer(|peer| peer.checks.count_ones()) }),
+        DetectionMethod::Ping => json!({ "missed_pings": by_peer(|peer| peer.checks.count_ones()) }),
         DetectionMethod::Phi => json!({ "phi_tenths": by_peer(|peer| peer.arrivals.phi / 100) }),
         DetectionMethod::Swim => json!({
             "faulty": peers_with_status(member, PeerStatus::Faulty),
             "incarnation": member.swim.incarnation,
-            "doubts": member.swim.health,
-            "asks": member.swim.probe.map(|probe| probe.target),
+            "local_health": member.swim.health,
+            "probe_target": member.swim.probe.map(|probe| probe.target),
         }),
     };
     merge_fields([value, method_fields])

@@ -56,14 +56,14 @@ pub(super) fn candidate_appearance(
     let warning = |text: LocalizedText| (text.get(lang).to_owned(), Severity::Warn);
     let (remark, severity) = match (candidate.step, &candidate.watching) {
         (CandidatePhase::Joining, _) => warning(strings::JOINING),
-        (CandidatePhase::Doubting, _) => warning(strings::IN_DOUBT),
+        (CandidatePhase::Suspended, _) => warning(strings::IN_DOUBT),
         (CandidatePhase::Leading, _) => {
             (strings::EPOCH.fill(lang, &[("epoch", &candidate.epoch.to_string())]), Severity::Normal)
         }
         (CandidatePhase::Following, Some(watched)) => {
             (strings::WATCHES.fill(lang, &[("znode", &znode_label(watched))]), Severity::Normal)
         }
-        (CandidatePhase::Looking | CandidatePhase::Following, _) => warning(strings::CHECKING),
+        (CandidatePhase::Listing | CandidatePhase::Following, _) => warning(strings::CHECKING),
     };
     NodeAppearance { remark, severity, remark_is_input: true, timer_arc: Some("session lease"), ..base }
 }

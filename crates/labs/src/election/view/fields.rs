@@ -59,7 +59,7 @@ fn random_max_state(random_max: &RandomMaxNode, node: Node<'_>) -> Value {
     let probability = node.params().and_then(|params| tie_ppm(params.participants, params.numbers));
     json!({
         "number": random_max.number,
-        "heard": random_max.heard.iter().map(|(id, number)| (id.to_string(), json!(number))).collect::<Map<_, _>>(),
+        "peer_numbers": random_max.heard.iter().map(|(id, number)| (id.to_string(), json!(number))).collect::<Map<_, _>>(),
         "decided": random_max.has_decided,
         "tie_ppm": probability,
     })

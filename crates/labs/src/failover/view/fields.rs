@@ -33,18 +33,18 @@ fn role_name(node: Node<'_>) -> &'static str {
 
 fn site_state(site: &Site) -> Value {
     let leading = site.leading.as_ref();
-    let [noticed_us, decided_us, started_us, found_us] = outage_phases(site.outage);
+    let [detection_us, decision_us, startup_us, redirect_us] = outage_phases(site.outage);
     json!({
         "epoch": site.view.epoch,
         "active": site.view.active,
-        "alone": site.view.is_alone,
+        "standalone": site.view.is_alone,
         "synced": site.synced == site.view.epoch,
-        "end": site.log.end(),
-        "on_both": leading.map(|leading| leading.flushed.unwrap_or(0)),
+        "last_lsn": site.log.end(),
+        "replicated_lsn": leading.map(|leading| leading.flushed.unwrap_or(0)),
         "log": recent_writes(&site.log),
         "waiting": leading.map_or(Vec::new(), |active| active.waiting.iter().map(|(_, write, _)| *write).collect()),
         "outage": {
-            "noticed_us": noticed_us, "decided_us": decided_us, "started_us": started_us, "found_us": found_us,
+            "detection_us": detection_us, "decision_us": decision_us, "startup_us": startup_us, "redirect_us": redirect_us,
         },
     })
 }
@@ -59,19 +59,19 @@ fn recent_writes(log: &Log) -> Vec<Write> {
 
 fn witness_state(witness: &Witness) -> Value {
     let View { epoch, active, is_alone } = witness.view;
-    json!({ "epoch": epoch, "active": active, "alone": is_alone, "claimant": witness.claimant })
+    json!({ "epoch": epoch, "active": active, "standalone": is_alone, "candidate": witness.candidate })
 }
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "writes": client.pending.map(|call| call.write),
+        "pending_write": client.pending.map(|call| call.write),
         "address": client.site,
-        "fresh": client.is_fresh,
-        "last": client.last_acknowledged,
+        "within_ttl": client.is_fresh,
+        "last_acknowledged": client.last_acknowledged,
         "queue": client.queue.len() as u64,
     })
 }
 
 fn disk_state(disk: &Stable) -> Value {
-    json!({ "epoch": disk.view.epoch, "end": disk.log.end(), "log": recent_writes(&disk.log) })
+    json!({ "epoch": disk.view.epoch, "last_lsn": disk.log.end(), "log": recent_writes(&disk.log) })
 }

@@ -177,7 +177,7 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
         font::CAPTION.bold(),
         ColorToken::Ink,
     );
-    let (text, color) = match witness.claimant {
+    let (text, color) = match witness.candidate {
         Some(_) => (strings::PROBING.fill(lang, &[("site", &site)]), ColorToken::Warn),
         None => {
             (strings::EPOCH.fill(lang, &[("epoch", &witness.view.epoch.to_string())]), ColorToken::InkSoft)

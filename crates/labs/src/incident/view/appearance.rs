@@ -39,8 +39,9 @@ fn job(node: Node<'_>) -> Option<ServiceVersion> {
 
 /// Returns whether the console's latest alert has been neither resolved nor dismissed.
 pub(super) fn is_paged(console: &Console) -> bool {
-    let newest = console.lines.iter().rfind(|line| line.news.is_alert() || line.news == ConsoleEvent::Over);
-    !console.is_dismissed && newest.is_some_and(|line| line.news.is_alert())
+    let newest =
+        console.lines.iter().rfind(|line| line.event.is_alert() || line.event == ConsoleEvent::Resolved);
+    !console.is_dismissed && newest.is_some_and(|line| line.event.is_alert())
 }
 
 pub(super) fn monitor_status(monitor: &Monitor, params: &Params, lang: Lang) -> (String, Severity) {

@@ -28,8 +28,8 @@ pub(super) fn failed_calls(
 ) -> impl Iterator<Item = (NodeId, NodeId)> {
     let recent =
         console.lines.iter().filter(move |line| now_us.saturating_sub(line.written_us) <= FAILURE_WINDOW_US);
-    recent.filter_map(|line| match line.news {
-        ConsoleEvent::NoAnswer(callee) => Some((line.from, callee)),
+    recent.filter_map(|line| match line.event {
+        ConsoleEvent::CallFailed(callee) => Some((line.from, callee)),
         _ => None,
     })
 }

@@ -26,9 +26,9 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         }),
         Some(IncidentNode::Console(console)) => json!({
             "role": "console",
-            "lines": console.lines,
-            "alerted": console.lines.iter().any(|line| line.news.is_alert()),
-            "orders": console.pending_actions.len() as u64,
+            "entries": console.lines,
+            "alerted": console.lines.iter().any(|line| line.event.is_alert()),
+            "pending_actions": console.pending_actions.len() as u64,
             "dismissed": console.is_dismissed,
         }),
         None => match node.durable() {
@@ -72,26 +72,26 @@ fn host_state(host: &Host) -> Value {
 /// Returns the name of the stage that an incident has reached.
 const fn stage_name(incident: &IncidentMilestones) -> &'static str {
     match incident {
-        IncidentMilestones { alerted_us: 0, .. } => "well",
+        IncidentMilestones { alerted_us: 0, .. } => "healthy",
         IncidentMilestones { located_us: 0, .. } => "alerted",
         IncidentMilestones { recovered_us: 0, .. } => "located",
         IncidentMilestones { restored_us: 0, .. } => "recovered",
-        _ => "whole",
+        _ => "restored",
     }
 }
 
 fn monitor_state(monitor: &Monitor) -> Value {
-    let [detect_us, locate_us, recover_us, replace_us] = stage_durations(&monitor.incident);
+    let [detect_us, locate_us, recover_us, restore_us] = stage_durations(&monitor.incident);
     let silent = monitor.hosts.iter().filter(|(_, status)| status.missed > 0).map(|(host, _)| *host);
     json!({
         "role": "monitor",
         "incident": stage_name(&monitor.incident),
-        "blamed": monitor.incident.host,
-        "silent": silent.collect::<Vec<_>>(),
-        "wrong_in_a_row": monitor.bad_checks,
+        "suspected_host": monitor.incident.host,
+        "unresponsive_hosts": silent.collect::<Vec<_>>(),
+        "bad_checks": monitor.bad_checks,
         "detect_us": detect_us,
         "locate_us": locate_us,
         "recover_us": recover_us,
-        "back_to_n_us": replace_us,
+        "restore_us": restore_us,
     })
 }

@@ -94,10 +94,10 @@ impl History<IncidentNode> for IncidentHistory {
             // A shop that refuses a request reports only its own span.
             Some((Message::Served { trace, .. }, from)) if trace.len() > 1 => self.record_response(id, from),
             Some((Message::Report { report }, _)) => self.record_report(report),
-            Some((&(Message::Page { written_us, news } | Message::Log { written_us, news }), _))
-                if news.is_alert() || news == ConsoleEvent::Deployed =>
+            Some((&(Message::Page { written_us, event } | Message::Log { written_us, event }), _))
+                if event.is_alert() || event == ConsoleEvent::Deployed =>
             {
-                insert_sample(&mut self.events, (written_us, news), |(written_us, _)| *written_us);
+                insert_sample(&mut self.events, (written_us, event), |(written_us, _)| *written_us);
             }
             _ => {}
         }

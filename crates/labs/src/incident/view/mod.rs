@@ -48,10 +48,10 @@ impl LabView for IncidentModel {
         let received = console.lines.iter().map(|line| OnCallLogEntry {
             written_us: line.written_us,
             received_us: line.received_us,
-            is_alert: line.news.is_alert(),
+            is_alert: line.event.is_alert(),
             from: line.from,
-            text: strings::console_event(&line.news, lang),
-            severity: if line.news.is_alert() { Severity::Danger } else { Severity::Normal },
+            text: strings::console_event(&line.event, lang),
+            severity: if line.event.is_alert() { Severity::Danger } else { Severity::Normal },
         });
         let entered = console.entered.iter().map(|(at_us, action)| OnCallLogEntry {
             written_us: *at_us,

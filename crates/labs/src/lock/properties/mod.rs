@@ -151,7 +151,7 @@ fn lock_granted(monitor: &mut GrantLiveness, world: World<'_>, step: Step<'_>) -
 
 fn is_acquiring(node: Node<'_>) -> bool {
     let phase = query::as_client(node).and_then(|client| Some(client.job.as_ref()?.phase));
-    matches!(phase, Some(Phase::Waiting | Phase::Presetting | Phase::Acquiring | Phase::Clearing))
+    matches!(phase, Some(Phase::Waiting | Phase::SettingExpiry | Phase::Acquiring | Phase::DeletingKey))
 }
 
 /// Returns the clients that believe they hold the lock.

@@ -77,7 +77,7 @@ pub(super) fn activity(client: &Client, lang: Lang) -> String {
         (Phase::Working, _) => strings::WORKING_ON.fill(lang, &[("read", &read), ("next", &next)]),
         (Phase::Writing, _) => strings::WRITING.fill(lang, &[("value", &next)]),
         (Phase::Acquiring, Some(RecipeStep::Watching)) => strings::QUEUED.get(lang).to_owned(),
-        (Phase::Acquiring, Some(RecipeStep::Delaying)) => strings::IN_LOCK_DELAY.get(lang).to_owned(),
+        (Phase::Acquiring, Some(RecipeStep::LockDelay)) => strings::IN_LOCK_DELAY.get(lang).to_owned(),
         (phase, _) => strings::phase(&phase, lang),
     }
 }

@@ -59,7 +59,7 @@ fn resource_state(resource: &Resource) -> Value {
     json!({
         "counter": resource.counter,
         "acknowledged": resource.acknowledged,
-        "lost": resource.acknowledged.saturating_sub(resource.counter),
+        "lost_updates": resource.acknowledged.saturating_sub(resource.counter),
         "highest_token": resource.highest_token,
         "last_writer": resource.last_writer.map(|owner| owner.client),
         "applied": applied.collect::<Map<_, _>>(),
@@ -90,16 +90,16 @@ fn mutex_state(mutex: &LocalMutex) -> Value {
 fn client_state(id: NodeId, client: &Client) -> Value {
     let job = client.job.as_ref();
     let mut state = json!({
-        "holds": client.holding.is_some(),
+        "holds_lock": client.holding.is_some(),
         "phase": job.map_or(json!("idle"), |job| json!(job.phase)),
         "owner": client.owner(id).map(|owner| owner.to_string()),
         "op": job.map(|job| job.op),
         "attempt": job.map(|job| job.attempt),
         "token": client.token,
-        "read": job.map(|job| job.read),
+        "value_read": job.map(|job| job.read),
         "granted_by": job.map(|job| &job.granted),
         "denied_by": job.map(|job| &job.denied),
-        "done": client.done,
+        "increments": client.done,
         "waiting": client.queue.len() as u64,
         "primary": client.primary,
     });

@@ -22,9 +22,9 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
 
 fn task_states(states: &[TaskState], name: impl Fn(u16) -> Task) -> Map<String, Value> {
     let state = |work: &TaskState| match (work.completed_by, &work.runs[..]) {
-        (Some(worker), _) => json!({ "done": worker }),
+        (Some(worker), _) => json!({ "completed_by": worker }),
         (None, []) => json!("idle"),
-        (None, runs) => json!({ "runs": runs.iter().map(|run| run.worker).collect::<Vec<_>>() }),
+        (None, runs) => json!({ "running_on": runs.iter().map(|run| run.worker).collect::<Vec<_>>() }),
     };
     (0..).zip(states).map(|(index, work)| (name(index).to_string(), state(work))).collect()
 }
@@ -37,14 +37,14 @@ fn master_state(master: &Master) -> Value {
     json!({
         "job": master.jobs_started,
         "running": master.is_running,
-        "maps": done(&master.maps),
-        "reduces": done(&master.reduces),
-        "started": started,
-        "pieces": master.reduces.iter().map(|work| work.file.len() as u64).sum::<u64>(),
+        "maps_completed": done(&master.maps),
+        "reduces_completed": done(&master.reduces),
+        "attempts": started,
+        "output_blocks": master.reduces.iter().map(|work| work.file.len() as u64).sum::<u64>(),
         "tasks": all,
         "workers": master.workers.keys().collect::<Vec<_>>(),
-        "missing": master.missing.iter().map(|split| BlockId::Text(*split)).collect::<Vec<_>>(),
-        "finished": master.outcome.job,
+        "missing_blocks": master.missing.iter().map(|split| BlockId::Text(*split)).collect::<Vec<_>>(),
+        "finished_job": master.outcome.job,
         "counts": master.outcome.counts.iter().flat_map(|lines| lines.iter()).collect::<Vec<_>>(),
     })
 }
@@ -56,17 +56,17 @@ fn worker_state(worker: &Worker) -> Value {
         .map(|(part, reduced)| (part_name(*part).to_string(), json!(reduced.counts)))
         .collect();
     json!({
-        "boots": worker.incarnation,
+        "incarnation": worker.incarnation,
         "blocks": worker.blocks.keys().collect::<Vec<_>>(),
         "task": task_list(worker),
-        "words": words,
+        "map_output": words,
         "counts": counts,
     })
 }
 
 fn disk_state(node: Node<'_>, disk: &Stable) -> Value {
     match node.id {
-        MASTER => json!({ "job": disk.jobs_started, "finished": disk.outcome.job }),
-        _ => json!({ "boots": disk.incarnation, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),
+        MASTER => json!({ "job": disk.jobs_started, "finished_job": disk.outcome.job }),
+        _ => json!({ "incarnation": disk.incarnation, "blocks": disk.blocks.keys().collect::<Vec<_>>() }),
     }
 }

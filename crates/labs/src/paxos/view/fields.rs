@@ -39,7 +39,7 @@ fn proposer_state(proposer: &Proposer) -> Value {
         "ballot": newest.map(|(_, attempt)| attempt.ballot),
         "round": newest.map(|(_, attempt)| attempt.ballot.round),
         "tries": newest.map(|(_, attempt)| attempt.tries),
-        "own": newest.map(|(_, attempt)| attempt.own),
+        "own_value": newest.map(|(_, attempt)| attempt.own),
         "value": newest.and_then(|(_, attempt)| attempt.value),
         "promises": newest.map_or(json!([]), |(_, attempt)| json!(attempt.promises.keys().collect::<Vec<_>>())),
         "accepted_by": newest.map_or(json!([]), |(_, attempt)| {
@@ -58,7 +58,7 @@ fn acceptor_state(node: Node<'_>, acceptor: &Acceptor) -> Value {
         && let (Value::Object(map), Some((instance, slot))) = (&mut state, acceptor.slots.iter().next_back())
     {
         let writing = json!({ "instance": instance, "promised": slot.promised, "accepted": slot.accepted });
-        map.insert("writing".to_owned(), writing);
+        map.insert("pending_write".to_owned(), writing);
     }
     state
 }
@@ -89,8 +89,8 @@ fn learner_state(node: Node<'_>, learner: &Learner) -> Value {
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "waits_for": client.call.map(|call| call.instance),
-        "own": client.call.map(|call| call.value),
+        "pending": client.call.map(|call| call.instance),
+        "own_value": client.call.map(|call| call.value),
         "attempts": client.call.map(|call| call.attempts),
         "queue": client.queue.len() as u64,
     })

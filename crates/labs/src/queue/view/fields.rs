@@ -69,7 +69,7 @@ fn broker_state(node: Node<'_>, broker: &Broker) -> Value {
             "epoch": it.epoch,
             "log": log_json(&it.log),
             "high_watermark": it.high_watermark,
-            "last_stable": it.last_stable_offset(),
+            "last_stable_offset": it.last_stable_offset(),
             "unflushed": unflushed(node, index),
             "isr": it.isr,
         })
@@ -85,7 +85,7 @@ fn producer_state(producer: &Producer) -> Value {
         "id": producer.id.map(|(id, _)| id),
         "epoch": producer.id.map(|(_, epoch)| epoch),
         "unacknowledged": producer.unacked.iter().map(|it| it.value).collect::<Vec<_>>(),
-        "doing": producer.jobs.front().map(|job| job.step),
+        "phase": producer.jobs.front().map(|job| job.step),
         "waiting": producer.jobs.len() as u64,
     })
 }

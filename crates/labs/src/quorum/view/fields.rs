@@ -40,8 +40,8 @@ fn client_state(client: &Client, state: &mut Map<String, Value>) {
     let values = [
         ("command", json!(command)),
         ("phase", json!(call.map(|call| call.phase))),
-        ("answers", json!(call.map(response_count))),
-        ("last", json!(client.last.map(|(_, outcome)| outcome))),
+        ("responses", json!(call.map(response_count))),
+        ("last_outcome", json!(client.last.map(|(_, outcome)| outcome))),
         ("queue", json!(client.queue.len() as u64)),
         ("reads", client.reads.iter().map(|read| value_json(&read.records)).collect()),
     ];

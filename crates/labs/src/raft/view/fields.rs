@@ -59,7 +59,7 @@ fn server_state(node: Node<'_>, server: &Server, log_json: fn(&Log) -> Value) ->
                 map.insert("match_index".to_owned(), json!(server.match_index));
                 if let Some(index) = server.blocked_commit_index() {
                     // The entry is on a majority but is from an earlier term.
-                    map.insert("waits_for_own_term".to_owned(), json!(index));
+                    map.insert("blocked_commit_index".to_owned(), json!(index));
                 }
             }
             Role::Follower => {}
@@ -74,7 +74,7 @@ fn server_state(node: Node<'_>, server: &Server, log_json: fn(&Log) -> Value) ->
                 "voted_for": server.voted_for,
                 "log_length": server.log.last_index(),
             });
-            map.insert("writing".to_owned(), writing);
+            map.insert("pending_write".to_owned(), writing);
         }
     }
     state
@@ -126,8 +126,8 @@ fn last_matching_index(disk: &Log, memory: &Log, index: u64) -> u64 {
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "waits_for": client.call.map(|call| format_command(&call.command)),
-        "asked": client.call.map(|call| call.server),
+        "pending": client.call.map(|call| format_command(&call.command)),
+        "target": client.call.map(|call| call.server),
         "attempts": client.call.map(|call| call.attempts),
         "serial": client.last_serial,
         "leader": client.leader_hint,

@@ -30,14 +30,14 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     }
     put("role", json!(if node.id.is_client() { "client" } else { "branch" }));
     if let Some(saved) = storage(node) {
-        put("life", json!(saved.incarnation));
-        put("line", json!(saved.recovery_line));
+        put("incarnation", json!(saved.incarnation));
+        put("recovery_line", json!(saved.recovery_line));
         put(
             "checkpoints",
             saved.checkpoints.iter().map(|checkpoint| json!(checkpoint.restored().balance)).collect(),
         );
         let in_flight = saved.checkpoints.last().map(|checkpoint| checkpoint.channels.values().sum::<u32>());
-        put("moving", json!(in_flight));
+        put("in_flight", json!(in_flight));
         put("log", saved.log.iter().map(|event| json!(format_event(event))).collect());
     }
     state

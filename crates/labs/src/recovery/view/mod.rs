@@ -67,7 +67,7 @@ impl LabView for RecoveryModel {
                 appearance.role = dollars(branch.account.balance);
                 let (outline, remark) = match phase(node, branch) {
                     "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),
-                    "silent" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
+                    "tentative" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
                     _ => (Outline::Plain, ""),
                 };
                 (appearance.outline, appearance.remark) = (outline, remark.to_owned());

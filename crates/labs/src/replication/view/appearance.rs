@@ -47,7 +47,7 @@ pub(super) fn server_appearance(
     });
     let is_replaced = || query::primary(world).is_some_and(|primary| primary.id != node.id);
     let warning = match &server.leading {
-        _ if server.has_given_up => Some((strings::STOPPED, Severity::Danger)),
+        _ if server.has_stopped_replication => Some((strings::STOPPED, Severity::Danger)),
         Some(_) if is_blocked => Some((strings::BLOCKED, Severity::Warn)),
         Some(_) if is_replaced() => Some((strings::REPLACED, Severity::Danger)),
         Some(leading) if leading.is_degraded => Some((strings::DEGRADED, Severity::Warn)),

@@ -45,7 +45,7 @@ fn server_state(node: Node<'_>, server: &Server) -> Value {
     json!({
         "epoch": server.epoch,
         "primary": server.primary,
-        "end": server.log.end(),
+        "last_lsn": server.log.end(),
         "flushed": flushed_lsn(node),
         "applied": applied_lsn(node, server),
         "unapplied": server.log.end() - applied_lsn(node, server),
@@ -53,7 +53,7 @@ fn server_state(node: Node<'_>, server: &Server) -> Value {
         "standbys": standbys,
         "waiting": waiting,
         "degraded": server.leading.as_ref().is_some_and(|leading| leading.is_degraded),
-        "gave_up": server.has_given_up,
+        "replication_stopped": server.has_stopped_replication,
     })
 }
 
@@ -70,20 +70,20 @@ fn manager_state(manager: &Manager) -> Value {
         "epoch": manager.epoch,
         "primary": manager.primary,
         "confirmed": manager.is_confirmed,
-        "answers": manager.positions.iter().map(|(server, _)| *server).collect::<Vec<NodeId>>(),
+        "responders": manager.positions.iter().map(|(server, _)| *server).collect::<Vec<NodeId>>(),
     })
 }
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "writes": client.call.and_then(|call| call.write),
-        "asks": client.call.map(|call| call.server),
-        "last": client.last.map(|last| last.write),
-        "by": client.last.map(|last| last.by),
+        "pending_write": client.call.and_then(|call| call.write),
+        "target": client.call.map(|call| call.server),
+        "last_acknowledged": client.last.map(|last| last.write),
+        "acknowledged_by": client.last.map(|last| last.by),
         "queue": client.queue.len() as u64,
     })
 }
 
 fn disk_state(disk: &Stable) -> Value {
-    json!({ "epoch": disk.epoch, "primary": disk.primary, "end": disk.log.end(), "log": log_tail(&disk.log) })
+    json!({ "epoch": disk.epoch, "primary": disk.primary, "last_lsn": disk.log.end(), "log": log_tail(&disk.log) })
 }

@@ -22,9 +22,9 @@ struct StoreFields {
     members: Vec<NodeId>,
     change: Option<String>,
     keys: u64,
-    primary: u64,
-    arriving: u64,
-    leaving: u64,
+    owned_count: u64,
+    incoming: u64,
+    outgoing: u64,
     sending: collections::VecMap<String, [u32; 2]>,
     writes_pending: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,7 +41,7 @@ struct ClientFields {
     view: u64,
     operation: Option<&'static str>,
     key: Option<u32>,
-    asked: Option<NodeId>,
+    target: Option<NodeId>,
     tries: u32,
     missing: Vec<NodeId>,
     queue: u64,
@@ -51,8 +51,8 @@ struct ClientFields {
 #[derive(Serialize)]
 struct DiskFields {
     role: &'static str,
-    boots: u64,
-    clock: u64,
+    boot_count: u64,
+    last_serial: u64,
 }
 
 /// Returns a node's state as JSON, or its durable state if it is down.
@@ -76,7 +76,7 @@ pub(super) fn fields(node: Node<'_>) -> Map<String, Value> {
 fn disk_fields(node: Node<'_>) -> DiskFields {
     let role = if node.id.is_client() { "client" } else { "server" };
     let durable = node.durable().map(|stable| stable.client).unwrap_or_default();
-    DiskFields { role, boots: durable.boots, clock: durable.clock }
+    DiskFields { role, boot_count: durable.boots, last_serial: durable.clock }
 }
 
 fn store_fields(node: Node<'_>, view: &Arc<View>, items: &Items, store: Option<&Store>) -> StoreFields {
@@ -99,9 +99,9 @@ fn store_fields(node: Node<'_>, view: &Arc<View>, items: &Items, store: Option<&
         members: view.members().to_vec(),
         change: view.change().map(|change| format!("{} {}", strings::change_name(change.kind), change.node)),
         keys: items.len() as u64,
-        primary: items.keys().filter(|key| is_owned(key)).count() as u64,
-        arriving: incoming_count(view, node.id, items),
-        leaving: store.map_or(0, outgoing_count),
+        owned_count: items.keys().filter(|key| is_owned(key)).count() as u64,
+        incoming: incoming_count(view, node.id, items),
+        outgoing: store.map_or(0, outgoing_count),
         sending: sending
             .map(|(to, outgoing)| (to.to_string(), [outgoing.acknowledged(), outgoing.total()]))
             .collect(),
@@ -133,7 +133,7 @@ fn client_fields(client: &Client) -> ClientFields {
         view: client.view().version(),
         operation: call.map(|call| if call.item().is_some() { "put" } else { "get" }),
         key: call.map(Operation::key),
-        asked: call.and_then(Operation::target),
+        target: call.and_then(Operation::target),
         tries: call.map_or(0, Operation::tries),
         missing: call.map(|call| call.missing().iter().copied().collect()).unwrap_or_default(),
         queue: client.queue().len() as u64,

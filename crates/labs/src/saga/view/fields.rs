@@ -27,8 +27,8 @@ fn orders_state(orders: &OrderService) -> Value {
         "role": "orders",
         "open": orders.open.keys().collect::<Vec<_>>(),
         "order": newest,
-        "asks_for": progress.map(|progress| progress.action),
-        "left": progress.map(|progress| &progress.pending),
+        "action": progress.map(|progress| progress.action),
+        "pending": progress.map(|progress| &progress.pending),
     })
 }
 
@@ -38,10 +38,10 @@ fn service_state(node: Node<'_>, service: &Service) -> Value {
     json!({
         "role": if node.role() == PAYMENT { "payment" } else { "seller" },
         "balance": service.balance,
-        "held": held,
-        "places": service.is_seller.then_some(service.stock),
+        "reserved": held,
+        "stock": service.is_seller.then_some(service.stock),
         "entries": entries.collect::<Vec<_>>(),
-        "holds": service.holds.iter().collect::<Vec<_>>(),
+        "reservations": service.holds.iter().collect::<Vec<_>>(),
         "outbox": service.outbox.len() as u64,
         "failures": service.failures,
     })

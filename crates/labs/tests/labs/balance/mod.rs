@@ -188,7 +188,7 @@ fn diagram_shows_queues_and_counters() {
         for id in [3, 4].map(NodeId::server) {
             let server = state(id);
             assert_shows(session, id, &format!("{} waiting", server["queue"]));
-            assert_shows(session, id, &format!("{} of 1 busy", server["working"]));
+            assert_shows(session, id, &format!("{} of 1 busy", server["in_progress"]));
             assert_shows(session, balancer, &state(balancer)["open"][id.to_string()].to_string());
             longest_queue = longest_queue.max(server["queue"].as_u64().unwrap_or(0));
         }

@@ -88,12 +88,12 @@ fn monitor_table_matches_its_samples() {
         let expected = monitor.targets.values().map(|target| match target.value {
             SampleStatus::None => "no data",
             SampleStatus::Fresh => "up",
-            SampleStatus::Silent => "down",
-            SampleStatus::Repeated => "up (old)",
+            SampleStatus::TimedOut => "down",
+            SampleStatus::Stale => "up (old)",
         });
         assert_eq!(only(texts, &["no data", "up", "down", "up (old)"]), expected.collect::<Vec<_>>());
         assert_eq!(only(texts, &["Down", "Errors", "Restarted"]).len(), monitor.alarms.len());
         let blames_database = texts.iter().any(|text| text == "Root cause: Database");
-        assert_eq!(blames_database, monitor.culprit == Some(NodeId::server(6)));
+        assert_eq!(blames_database, monitor.root_cause == Some(NodeId::server(6)));
     });
 }

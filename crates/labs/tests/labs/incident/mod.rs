@@ -174,31 +174,31 @@ fn informed_policy(
     now_us: u64,
 ) -> Option<OperatorAction> {
     let (_, report) = console.report.as_ref()?;
-    let has_entry = |event: ConsoleEvent| console.lines.iter().any(|line| line.news == event);
+    let has_entry = |event: ConsoleEvent| console.lines.iter().any(|line| line.event == event);
     let is_new = |action: OperatorAction| history.iter().all(|(_, other)| *other != action).then_some(action);
     // Give the previous action time to take effect.
     if history.last().is_some_and(|(at_us, _)| now_us < at_us + 2_500_000) {
         return None;
     }
-    let alert = console.lines.iter().rfind(|line| line.news.is_alert())?;
+    let alert = console.lines.iter().rfind(|line| line.event.is_alert())?;
     if has_entry(ConsoleEvent::Deployed)
-        || console.lines.iter().any(|line| matches!(line.news, ConsoleEvent::Crashed(_)))
+        || console.lines.iter().any(|line| matches!(line.event, ConsoleEvent::Crashed(_)))
     {
         return is_new(OperatorAction::Rollback);
     }
     // Consider only log entries written after the previous action.
     let since_us = history.last().map_or(0, |(at_us, _)| *at_us + 600_000);
-    let named = console.lines.iter().rev().find_map(|line| match line.news {
-        ConsoleEvent::NoAnswer(host) if line.written_us > since_us => Some(host),
+    let named = console.lines.iter().rev().find_map(|line| match line.event {
+        ConsoleEvent::CallFailed(host) if line.written_us > since_us => Some(host),
         _ => None,
     });
-    match (named, alert.news) {
+    match (named, alert.event) {
         (Some(host), _) => {
             let responded = report.hosts.iter().any(|(other, responded, _)| *other == host && *responded);
             let restart = is_new(OperatorAction::Restart(host)).filter(|_| responded);
             restart.or_else(|| is_new(OperatorAction::Drain(host)))
         }
-        (None, ConsoleEvent::Silent(_)) if report.failed == 0 => is_new(OperatorAction::Dismiss),
+        (None, ConsoleEvent::Unresponsive(_)) if report.failed == 0 => is_new(OperatorAction::Dismiss),
         _ => None,
     }
 }

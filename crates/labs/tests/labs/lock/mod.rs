@@ -108,7 +108,7 @@ fn setex_first_starves_a_single_client() {
 fn local_mutex_is_correct_only_on_one_machine() {
     let one = run_until("lock:local-mutex;r1;s1;machines=1;increments=50", 20_000_000);
     assert_eq!(violated(&one), Vec::<&str>::new());
-    assert_eq!((field(&one, "n1", "counter"), field(&one, "n1", "lost")), (150.into(), 0.into()));
+    assert_eq!((field(&one, "n1", "counter"), field(&one, "n1", "lost_updates")), (150.into(), 0.into()));
     let two = run_until("lock:local-mutex;r1;s1;machines=2;increments=50", 20_000_000);
     assert!(violated(&two).contains(&"service-exclusive"));
 }

@@ -36,8 +36,9 @@ fn words_and_counts_match_node_state() {
             for size in [(860.0, 520.0), (390.0, 480.0)] {
                 let texts = texts(&session, size);
                 for state in session.world().servers().map(|node| session.variant().state(node)) {
-                    let outputs =
-                        ["words", "counts"].into_iter().filter_map(|field| state.get(field)?.as_object());
+                    let outputs = ["map_output", "counts"]
+                        .into_iter()
+                        .filter_map(|field| state.get(field)?.as_object());
                     let items =
                         outputs.flat_map(|tasks| tasks.values()).filter_map(Value::as_array).flatten();
                     for item in items.filter_map(Value::as_str) {

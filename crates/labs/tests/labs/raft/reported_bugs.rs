@@ -204,11 +204,11 @@ fn blocked_old_term_entry_is_reported() {
         let inspection = session.inspect(n(2)).expect("the node should exist");
         inspection.fields.into_iter().find(|field| field.key == key).map(|field| field.value)
     };
-    assert_eq!(state(&session, "waits_for_own_term"), Some(1.into()));
+    assert_eq!(state(&session, "blocked_commit_index"), Some(1.into()));
     // The next write commits the entry too.
     let (mut session, _) = play(&format!("{run};@1000000do.n2.write.y.2"), 5_000_000);
     session.seek_step(session.len());
-    assert_eq!((state(&session, "waits_for_own_term"), state(&session, "commit")), (None, Some(2.into())));
+    assert_eq!((state(&session, "blocked_commit_index"), state(&session, "commit")), (None, Some(2.into())));
 }
 
 /// Plays a run and returns the reason reported for the request liveness property.

@@ -216,7 +216,7 @@ fn diagram_shows_each_log_and_its_lag() {
         for record in primary["log"].as_array().into_iter().flatten().rev().take(3) {
             assert_shows(session, NodeId::server(1), record.as_str().expect("a record should be a label"));
         }
-        let lag = primary["end"].as_u64().unwrap_or(0) - standby["end"].as_u64().unwrap_or(0);
+        let lag = primary["last_lsn"].as_u64().unwrap_or(0) - standby["last_lsn"].as_u64().unwrap_or(0);
         if lag > 0 {
             assert_shows(session, NodeId::server(3), &format!("{lag} behind"));
             lags += 1;

@@ -68,7 +68,7 @@ fn loads_match_node_state() {
             let states: Vec<_> =
                 session.world().servers().map(|node| session.variant().state(node)).collect();
             for count in
-                states.iter().filter_map(|state| state["primary"].as_u64()).filter(|&count| count > 0)
+                states.iter().filter_map(|state| state["owned_count"].as_u64()).filter(|&count| count > 0)
             {
                 let shown = [format_thousands(count), format!("{count} keys")];
                 assert!(
@@ -145,7 +145,7 @@ fn small_diagrams_show_key_counts_and_names() {
         for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
             let texts = texts_at(&session, size);
             for node in session.world().servers() {
-                let count = format_thousands(session.variant().state(node)["primary"].as_u64().unwrap());
+                let count = format_thousands(session.variant().state(node)["owned_count"].as_u64().unwrap());
                 let prefix = if spec == LAB.opening { "cache-" } else { "n" };
                 let expected = format!("{prefix}{}: {count}", node.id.number());
                 assert!(texts.iter().any(|text| text.starts_with(&expected)), "{expected} in {texts:?}");

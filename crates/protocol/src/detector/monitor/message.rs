@@ -47,9 +47,9 @@ pub enum Message {
     /// A service's cumulative request counters and recent traces.
     Metrics { number: u64, life: u32, ok: u32, failed: u32, traces: Vec<Trace> },
     /// All firing alerts and the suspected root cause.
-    Alarms { number: u64, firing: Vec<Alert>, culprit: Option<NodeId> },
+    Alarms { number: u64, firing: Vec<Alert>, root_cause: Option<NodeId> },
     /// A notification to the on-call engineer.
-    Page { firing: Vec<Alert>, culprit: Option<NodeId>, is_watched: bool },
+    Page { firing: Vec<Alert>, root_cause: Option<NodeId>, is_watched: bool },
 }
 
 impl faultscope_core::Message for Message {

@@ -136,7 +136,6 @@ impl Params {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Stable {
     /// The number of times the node has booted.
-    #[serde(rename = "lives")]
     pub boot_count: u32,
 }
 

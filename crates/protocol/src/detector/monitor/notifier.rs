@@ -15,15 +15,13 @@ pub struct Notifier {
     /// The alerts currently firing.
     pub firing: Vec<Alert>,
     /// The alerts in the last page.
-    #[serde(rename = "told")]
     pub last_paged: Vec<Alert>,
     /// The suspected root cause.
-    pub culprit: Option<NodeId>,
+    pub root_cause: Option<NodeId>,
     /// Whether the group timer is running.
-    #[serde(rename = "waits")]
     pub is_flush_scheduled: bool,
     /// Whether the monitor has stopped sending updates.
-    pub is_unwatched: bool,
+    pub is_monitor_down: bool,
 }
 
 impl Notifier {
@@ -34,18 +32,18 @@ impl Notifier {
 
     pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
-            Input::Message { body: Message::Alarms { number, firing, culprit }, .. }
+            Input::Message { body: Message::Alarms { number, firing, root_cause }, .. }
                 if number > self.number =>
             {
-                (self.number, self.firing, self.culprit) = (number, firing, culprit);
+                (self.number, self.firing, self.root_cause) = (number, firing, root_cause);
                 fx.set_timer(Timer::Resolve, fx.params().resolve_us);
-                if std::mem::take(&mut self.is_unwatched) {
+                if std::mem::take(&mut self.is_monitor_down) {
                     self.send_page(fx);
                 }
                 self.schedule_flush(fx.params().group_wait_us, fx);
             }
             Input::Timer(Timer::Resolve) if fx.params().is_enabled(Rule::DeadMansSwitch) => {
-                self.is_unwatched = true;
+                self.is_monitor_down = true;
                 fx.note(Note::NobodyWatches);
                 self.send_page(fx);
                 self.schedule_flush(fx.params().group_interval_us, fx);
@@ -68,7 +66,7 @@ impl Notifier {
 
     /// Returns whether a page is due. Firing alerts are repeated because pages can be lost.
     fn should_page(&self) -> bool {
-        self.is_unwatched || !self.firing.is_empty() || !self.last_paged.is_empty()
+        self.is_monitor_down || !self.firing.is_empty() || !self.last_paged.is_empty()
     }
 
     fn schedule_flush(&mut self, after_us: u64, fx: &mut NodeEffects<'_>) {
@@ -80,9 +78,9 @@ impl Notifier {
 
     fn send_page(&mut self, fx: &mut NodeEffects<'_>) {
         self.last_paged.clone_from(&self.firing);
-        let (firing, culprit, is_watched) = (self.firing.clone(), self.culprit, !self.is_unwatched);
+        let (firing, root_cause, is_watched) = (self.firing.clone(), self.root_cause, !self.is_monitor_down);
         for recipient in fx.node_config().clients.iter() {
-            fx.send(*recipient, Message::Page { firing: firing.clone(), culprit, is_watched });
+            fx.send(*recipient, Message::Page { firing: firing.clone(), root_cause, is_watched });
         }
     }
 }
@@ -95,18 +93,18 @@ pub struct OnCall {
     /// The alerts reported as firing.
     pub firing: Vec<Alert>,
     /// The reported root cause.
-    pub culprit: Option<NodeId>,
+    pub root_cause: Option<NodeId>,
     /// Whether the monitor was reported to be down.
-    pub is_unwatched: bool,
+    pub is_monitor_down: bool,
 }
 
 impl OnCall {
     pub(super) fn handle(&mut self, input: Input<MonitoringNode>, fx: &mut NodeEffects<'_>) {
         match input {
-            Input::Message { body: Message::Page { firing, culprit, is_watched }, .. } => {
+            Input::Message { body: Message::Page { firing, root_cause, is_watched }, .. } => {
                 fx.note(Note::Told { alarms: firing.len() as u32 });
                 let pages = self.pages.saturating_add(1);
-                *self = Self { pages, firing, culprit, is_unwatched: !is_watched };
+                *self = Self { pages, firing, root_cause, is_monitor_down: !is_watched };
             }
             Input::Command { op, .. } => fx.reply(op, Reply::Refused),
             Input::Message { .. } | Input::Timer(_) => {}

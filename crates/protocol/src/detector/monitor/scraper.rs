@@ -13,7 +13,7 @@ use super::{
 
 /// The status of a target's latest sample.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "kebab-case")]
 pub enum SampleStatus {
     /// No sample exists yet, or the last one has expired.
     #[default]
@@ -21,9 +21,9 @@ pub enum SampleStatus {
     /// The last scrape succeeded.
     Fresh,
     /// The last scrape timed out.
-    Silent,
+    TimedOut,
     /// The target is no longer scraped, and its last sample is carried forward.
-    Repeated,
+    Stale,
 }
 
 /// The monitor's record of a scrape target.
@@ -34,15 +34,12 @@ pub struct Target {
     /// Whether the target is still scraped.
     pub is_listed: bool,
     /// Whether a scrape is outstanding.
-    #[serde(rename = "owes")]
     pub scrape_pending: bool,
     /// The target's boot count at the last scrape.
-    #[serde(rename = "life")]
     pub generation: u32,
     /// The cumulative numbers of all requests and of failed requests.
     pub total: (u32, u32),
     /// The increase of those counters since the previous scrape.
-    #[serde(rename = "newest")]
     pub delta: (u32, u32),
     /// The number of scrape rounds until a removed target goes stale.
     pub rounds_left: u32,
@@ -54,7 +51,6 @@ pub struct Monitor {
     /// The number of the latest scrape round.
     pub number: u64,
     /// The number of rule evaluations triggered by the rules timer.
-    #[serde(rename = "looks")]
     pub evaluations: u64,
     /// The scrape targets, by node id.
     pub targets: VecMap<NodeId, Target>,
@@ -63,7 +59,7 @@ pub struct Monitor {
     /// The active alerts: `true` if firing, `false` if still pending.
     pub alarms: VecMap<Alert, bool>,
     /// The suspected root cause.
-    pub culprit: Option<NodeId>,
+    pub root_cause: Option<NodeId>,
 }
 
 impl Monitor {
@@ -117,7 +113,7 @@ impl Monitor {
                 if let Some(record) = self.targets.get_mut(&target).filter(|record| record.is_listed) {
                     (record.is_listed, record.scrape_pending) = (false, false);
                     if record.value == SampleStatus::Fresh {
-                        record.value = SampleStatus::Repeated;
+                        record.value = SampleStatus::Stale;
                     }
                     record.rounds_left = fx.params().stale_rounds;
                     if record.rounds_left == 0 {
@@ -131,7 +127,7 @@ impl Monitor {
                 for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.is_listed) {
                     (record.is_listed, record.scrape_pending) = (false, false);
                     if record.value == SampleStatus::Fresh {
-                        record.value = SampleStatus::Repeated;
+                        record.value = SampleStatus::Stale;
                         fx.set_timer(Timer::Lookback(*target), fx.params().lookback_us);
                     }
                 }
@@ -187,10 +183,10 @@ impl Monitor {
     /// Marks every target with an outstanding scrape as unresponsive.
     fn on_scrape_timeout(&mut self, fx: &mut NodeEffects<'_>) {
         for (target, record) in self.targets.iter_mut().filter(|(_, record)| record.scrape_pending) {
-            if record.value != SampleStatus::Silent {
+            if record.value != SampleStatus::TimedOut {
                 fx.note(Note::Silent { target: *target });
             }
-            (record.scrape_pending, record.value, record.delta) = (false, SampleStatus::Silent, (0, 0));
+            (record.scrape_pending, record.value, record.delta) = (false, SampleStatus::TimedOut, (0, 0));
         }
     }
 
@@ -200,7 +196,7 @@ impl Monitor {
             let (requests, failed) = record.delta;
             let has_errors = record.value == SampleStatus::Fresh && failed > 0 && 2 * failed >= requests;
             for (cause, holds) in
-                [(AlertKind::Down, record.value == SampleStatus::Silent), (AlertKind::Errors, has_errors)]
+                [(AlertKind::Down, record.value == SampleStatus::TimedOut), (AlertKind::Errors, has_errors)]
             {
                 let alert = (cause, *target);
                 if !holds && self.alarms.remove(&alert).is_some() {
@@ -211,15 +207,15 @@ impl Monitor {
                 }
             }
         }
-        let culprit = self.locate_root_cause(fx);
-        if let Some(target) = culprit.filter(|_| culprit != self.culprit) {
+        let root_cause = self.locate_root_cause(fx);
+        if let Some(target) = root_cause.filter(|_| root_cause != self.root_cause) {
             fx.note(Note::Blames { target });
         }
-        self.culprit = culprit;
+        self.root_cause = root_cause;
         // Sent even when no alert fires, as a heartbeat for the dead man's switch.
         let firing =
             self.alarms.iter().filter(|(_, is_firing)| **is_firing).map(|(alert, _)| *alert).collect();
-        fx.send(NOTIFIER_ID, Message::Alarms { number: self.number + self.evaluations, firing, culprit });
+        fx.send(NOTIFIER_ID, Message::Alarms { number: self.number + self.evaluations, firing, root_cause });
     }
 
     fn on_hold_elapsed(&mut self, cause: AlertKind, target: NodeId, fx: &mut NodeEffects<'_>) {
@@ -241,7 +237,7 @@ impl Monitor {
         }
         // The traces come from the shop, so they are out of date unless it is scraped and responds.
         let shop = self.targets.get(&SHOP).filter(|record| record.is_listed)?;
-        if shop.value == SampleStatus::Silent {
+        if shop.value == SampleStatus::TimedOut {
             Some(SHOP)
         } else {
             locate_root_cause(&self.traces, fx.params().locate)

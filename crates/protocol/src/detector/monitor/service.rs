@@ -31,12 +31,10 @@ pub struct PendingRequest {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Service {
     /// The number of times the service has booted.
-    #[serde(rename = "life")]
     pub generation: u32,
     /// Whether processing takes longer than the callers' timeout.
     pub is_slow: bool,
     /// The last request number assigned.
-    #[serde(rename = "last")]
     pub last_number: u64,
     /// The requests in progress, keyed by local request number.
     pub open: VecMap<u64, PendingRequest>,

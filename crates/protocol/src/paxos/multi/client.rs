@@ -28,7 +28,6 @@ pub struct Client {
     /// The commands not yet started, with their operation ids, oldest first.
     pub queue: VecDeque<(u64, Command)>,
     /// The 0-based index of the proposer to contact, modulo the number of proposers.
-    #[serde(rename = "turn")]
     pub proposer_index: u16,
 }
 

@@ -17,7 +17,6 @@ pub struct Learner {
     #[serde(serialize_with = "as_lists")]
     pub open: VecMap<u64, VecMap<Vote, VecSet<NodeId>>>,
     /// The highest slot known to be chosen.
-    #[serde(rename = "heard_of")]
     pub highest_chosen_slot: u64,
 }
 
@@ -40,8 +39,8 @@ impl Learner {
                 self.on_accepted(from, slot, Vote { ballot, entry }, fx);
             }
             Input::Message { body: Message::Chosen { slot, entry }, .. } => self.learn(slot, entry, fx),
-            Input::Message { body: Message::Alive { chosen_below }, .. } => {
-                self.observe_chosen_slot(chosen_below.saturating_sub(1), fx);
+            Input::Message { body: Message::Alive { first_unchosen_slot }, .. } => {
+                self.observe_chosen_slot(first_unchosen_slot.saturating_sub(1), fx);
             }
             Input::Timer(Timer::CatchUp) => self.catch_up(fx),
             Input::Message { .. } | Input::Timer(_) | Input::Command { .. } => {}
@@ -78,14 +77,14 @@ impl Learner {
     }
 
     fn has_gap(&self) -> bool {
-        self.replica.chosen_below <= self.highest_chosen_slot
+        self.replica.first_unchosen_slot <= self.highest_chosen_slot
     }
 
     fn catch_up(&mut self, fx: &mut NodeEffects<'_>) {
         if !self.has_gap() || !fx.params().is_enabled(Rule::CatchUp) {
             return;
         }
-        let slot = self.replica.chosen_below;
+        let slot = self.replica.first_unchosen_slot;
         fx.note(Note::Asked { slot });
         for proposer in fx.params().proposers() {
             fx.send(proposer, Message::Fetch { slot });

@@ -126,7 +126,7 @@ pub enum Message {
     /// A proposer's heartbeat, which also advertises its log position.
     Alive {
         /// The first slot that the sender has not learned.
-        chosen_below: u64,
+        first_unchosen_slot: u64,
     },
     /// Asks a proposer for the chosen entries from a slot on.
     Fetch {

@@ -100,7 +100,7 @@ impl Proposer {
             Message::Promise { ballot, accepted } => self.on_promise(from, ballot, accepted, fx),
             Message::Accepted { ballot, slot, entry } => self.on_accepted(from, ballot, slot, entry, fx),
             Message::Nack { ballot, promised } => self.on_nack(ballot, promised, fx),
-            Message::Alive { chosen_below } => self.on_alive(from, chosen_below, fx),
+            Message::Alive { first_unchosen_slot } => self.on_alive(from, first_unchosen_slot, fx),
             Message::Fetch { slot } => self.on_fetch(from, slot, fx),
             Message::Chosen { slot, entry } => self.learn(slot, entry, fx),
             _ => {}
@@ -119,18 +119,18 @@ impl Proposer {
     }
 
     fn send_heartbeats(&mut self, fx: &mut NodeEffects<'_>) {
-        let chosen_below = self.replica.chosen_below;
+        let first_unchosen_slot = self.replica.first_unchosen_slot;
         for other in other_proposers(fx).chain(fx.params().learners()) {
-            fx.send(other, Message::Alive { chosen_below });
+            fx.send(other, Message::Alive { first_unchosen_slot });
         }
         fx.set_timer(Timer::Alive, fx.params().alive_us);
     }
 
-    fn on_alive(&mut self, from: NodeId, chosen_below: u64, fx: &mut NodeEffects<'_>) {
+    fn on_alive(&mut self, from: NodeId, first_unchosen_slot: u64, fx: &mut NodeEffects<'_>) {
         self.up.insert(from);
         fx.set_timer(Timer::Suspect(from), fx.params().suspect_us);
-        let slot = self.replica.chosen_below;
-        if chosen_below > slot && fx.params().is_enabled(Rule::CatchUp) {
+        let slot = self.replica.first_unchosen_slot;
+        if first_unchosen_slot > slot && fx.params().is_enabled(Rule::CatchUp) {
             fx.note(Note::Asked { slot });
             fx.send(from, Message::Fetch { slot });
         }
@@ -171,7 +171,7 @@ impl Proposer {
         self.promises.clear();
         self.proposals.clear();
         self.tally.clear();
-        let (ballot, from_slot) = (self.ballot, self.replica.chosen_below);
+        let (ballot, from_slot) = (self.ballot, self.replica.first_unchosen_slot);
         if fx.params().is_enabled(Rule::Phase1a) {
             fx.persist_forced(self.stable());
         }
@@ -209,7 +209,7 @@ impl Proposer {
         self.phase = Phase::Leading;
         self.next_slot = last + 1;
         fx.note(Note::BecameLeader { ballot: self.ballot, next_slot: self.next_slot });
-        for slot in self.replica.chosen_below..=last {
+        for slot in self.replica.first_unchosen_slot..=last {
             if self.replica.log.contains_key(&slot) {
                 continue;
             }
@@ -297,7 +297,7 @@ impl Proposer {
     fn learn(&mut self, slot: u64, entry: Entry, fx: &mut NodeEffects<'_>) {
         self.proposals.remove(&slot);
         self.tally.remove(&slot);
-        let first_unapplied = self.replica.chosen_below;
+        let first_unapplied = self.replica.first_unchosen_slot;
         if !self.replica.learn(slot, entry) {
             return;
         }
@@ -306,7 +306,7 @@ impl Proposer {
         if self.phase != Phase::Leading {
             return;
         }
-        for applied in first_unapplied..self.replica.chosen_below {
+        for applied in first_unapplied..self.replica.first_unchosen_slot {
             if let Some(&Entry::Command { client, op, .. }) = self.replica.log.get(&applied)
                 && let Some(value) = self.replica.cached_result(client, op)
             {

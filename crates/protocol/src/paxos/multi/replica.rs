@@ -16,7 +16,7 @@ pub struct LogReplica {
     #[serde(skip)]
     pub(super) journal: Journal,
     /// The first slot not yet learned. All earlier slots are applied.
-    pub chosen_below: u64,
+    pub first_unchosen_slot: u64,
     /// The current value of each key.
     pub keys: VecMap<u8, u32>,
     /// The id and result of each client's latest applied command, used for deduplication.
@@ -27,7 +27,7 @@ impl LogReplica {
     pub(super) fn new(journal: Journal) -> Self {
         let log = journal.entries();
         let mut replica =
-            Self { log, journal, chosen_below: 1, keys: VecMap::new(), sessions: VecMap::new() };
+            Self { log, journal, first_unchosen_slot: 1, keys: VecMap::new(), sessions: VecMap::new() };
         replica.apply();
         replica
     }
@@ -54,8 +54,8 @@ impl LogReplica {
     }
 
     fn apply(&mut self) {
-        while let Some(&entry) = self.log.get(&self.chosen_below) {
-            self.chosen_below += 1;
+        while let Some(&entry) = self.log.get(&self.first_unchosen_slot) {
+            self.first_unchosen_slot += 1;
             if let Entry::Command { client, op, body } = entry {
                 self.apply_command(client, op, body);
             }

@@ -16,7 +16,6 @@ pub struct QueuedMessage {
     /// The payload.
     pub value: u32,
     /// The delivery count, including deliveries that were never processed.
-    #[serde(rename = "times")]
     pub deliveries: u32,
 }
 
@@ -43,7 +42,6 @@ pub struct Broker {
     /// The number of messages dropped at the delivery limit.
     pub dropped: u64,
     /// The arrival time of each message ID, if deduplication is enabled.
-    #[serde(rename = "known")]
     pub seen_ids: PersistentMap<RecordId, u64>,
 }
 

@@ -42,14 +42,14 @@ fn traces_locate_fault_but_error_counts_blame_caller() {
     ] {
         for slow in [false, true] {
             let mut cluster = new_cluster(locate, without);
-            assert_eq!(cluster.monitor().culprit, None);
+            assert_eq!(cluster.monitor().root_cause, None);
             if slow {
                 cluster.command(n(6), Command::Slow);
             } else {
                 cluster.crash(n(6));
             }
             cluster.advance_by(2_000_000);
-            assert_eq!(cluster.monitor().culprit, Some(blamed), "{locate:?} {without:?} {slow}");
+            assert_eq!(cluster.monitor().root_cause, Some(blamed), "{locate:?} {without:?} {slow}");
         }
     }
 }
@@ -61,7 +61,7 @@ fn any_crashed_service_is_blamed() {
             let mut cluster = new_cluster(locate, &[]);
             cluster.crash(n(service));
             cluster.advance_by(2_000_000);
-            assert_eq!(cluster.monitor().culprit, Some(n(service)), "{locate:?}");
+            assert_eq!(cluster.monitor().root_cause, Some(n(service)), "{locate:?}");
         }
     }
 }
@@ -90,12 +90,12 @@ fn crashed_removed_and_deleted_targets_differ() {
     cluster.advance_by(500_000);
     assert_eq!(
         (value(&cluster, 4), value(&cluster, 5), value(&cluster, 6)),
-        (SampleStatus::Silent, SampleStatus::None, SampleStatus::Fresh)
+        (SampleStatus::TimedOut, SampleStatus::None, SampleStatus::Fresh)
     );
     cluster.command(n(1), Command::Delete);
     cluster.crash(n(6));
     cluster.advance_by(2_500_000);
-    assert_eq!(value(&cluster, 6), SampleStatus::Repeated, "the dead target should still appear healthy");
+    assert_eq!(value(&cluster, 6), SampleStatus::Stale, "the dead target should still appear healthy");
     cluster.advance_by(1_000_000);
     assert_eq!(value(&cluster, 6), SampleStatus::None);
 }
@@ -107,7 +107,7 @@ fn removed_target_goes_stale_after_configured_rounds() {
     cluster.command(n(1), Command::Remove(n(5)));
     let value = |cluster: &Cluster| cluster.monitor().targets[&n(5)].value;
     cluster.advance_by(200_000);
-    assert_eq!(value(&cluster), SampleStatus::Repeated, "two rounds have not passed");
+    assert_eq!(value(&cluster), SampleStatus::Stale, "two rounds have not passed");
     cluster.advance_by(240_000);
     assert_eq!(value(&cluster), SampleStatus::None);
 }
@@ -127,7 +127,7 @@ fn rules_are_evaluated_on_their_own_interval() {
     cluster.crash(n(5));
     cluster.advance_by(3_000_000);
     let monitor = cluster.monitor();
-    assert!(monitor.targets[&n(5)].value == SampleStatus::Silent && monitor.alarms.is_empty());
+    assert!(monitor.targets[&n(5)].value == SampleStatus::TimedOut && monitor.alarms.is_empty());
     run_until_evaluation(&mut cluster);
     cluster.advance_by(10_000);
     assert_eq!(cluster.monitor().alarms.get(&(AlertKind::Down, n(5))), Some(&true));
@@ -142,7 +142,7 @@ fn dead_mans_switch_prevents_false_all_clear() {
         assert!(!cluster.on_call().firing.is_empty());
         cluster.crash(n(1));
         cluster.advance_by(4_000_000);
-        (cluster.on_call().is_unwatched, cluster.on_call().firing.is_empty())
+        (cluster.on_call().is_monitor_down, cluster.on_call().firing.is_empty())
     };
     assert_eq!(last_page(&[]), (true, false));
     assert_eq!(last_page(&[Rule::DeadMansSwitch]), (false, true), "expected a false all-clear");

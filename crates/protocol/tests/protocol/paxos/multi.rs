@@ -76,7 +76,7 @@ fn steady_state_command_takes_one_round_trip() {
         assert_eq!((requests, responses), (3, 3));
         assert_eq!(cluster.replies[&op], Reply::Done(Value::Written));
     }
-    let learned = cluster.node(n(6)).replica().expect("n6 should be a learner").chosen_below;
+    let learned = cluster.node(n(6)).replica().expect("n6 should be a learner").first_unchosen_slot;
     assert_eq!(learned, 6);
 }
 
@@ -112,7 +112,7 @@ fn duplicate_command_is_applied_once() {
         assert!(cluster.has_note(n(6), Note::Learned { slot, entry }));
     }
     let replica = cluster.node(n(6)).replica().expect("n6 should be a learner");
-    assert_eq!((replica.keys[&0], replica.chosen_below), (2, 4));
+    assert_eq!((replica.keys[&0], replica.first_unchosen_slot), (2, 4));
     assert_eq!(
         (replica.cached_result(CLIENT, 2), replica.cached_result(CLIENT, 1)),
         (Some(Value::Written), None)

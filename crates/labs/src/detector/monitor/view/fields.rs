@@ -15,11 +15,11 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         Some(MonitoringNode::Notifier(notifier)) => json!({
             "role": "notifier",
             "firing": notifier.firing.iter().map(|alert| format_alerts(&[*alert])).collect::<Vec<_>>(),
-            "unwatched": notifier.is_unwatched,
+            "monitor_down": notifier.is_monitor_down,
         }),
         Some(MonitoringNode::Service(service)) => json!({
             "role": service_role(node.id),
-            "life": service.generation,
+            "generation": service.generation,
             "slow": service.is_slow,
             "ok": service.ok,
             "failed": service.failed,
@@ -29,8 +29,8 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
             "role": "on call",
             "pages": on_call.pages,
             "firing": on_call.firing.iter().map(|alert| format_alerts(&[*alert])).collect::<Vec<_>>(),
-            "culprit": on_call.culprit,
-            "unwatched": on_call.is_unwatched,
+            "root_cause": on_call.root_cause,
+            "monitor_down": on_call.is_monitor_down,
         }),
         None => json!({}),
     };
@@ -41,8 +41,8 @@ const fn sample_status_name(value: SampleStatus) -> &'static str {
     match value {
         SampleStatus::None => "none",
         SampleStatus::Fresh => "fresh",
-        SampleStatus::Silent => "silent",
-        SampleStatus::Repeated => "repeated",
+        SampleStatus::TimedOut => "timed-out",
+        SampleStatus::Stale => "stale",
     }
 }
 
@@ -61,7 +61,7 @@ fn monitor_state(monitor: &Monitor) -> Value {
         "targets": targets,
         "pending": alerts(false),
         "firing": alerts(true),
-        "culprit": monitor.culprit,
+        "root_cause": monitor.root_cause,
     })
 }
 

@@ -45,20 +45,22 @@ impl LabView for MonitorModel {
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
         let counted = |text: LocalizedText, count: usize| text.fill(lang, &[("count", &count.to_string())]);
-        let alerts = |count: usize, is_unwatched: bool| match count {
-            _ if is_unwatched => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
+        let alerts = |count: usize, is_monitor_down: bool| match count {
+            _ if is_monitor_down => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
             0 => (strings::NO_ALERTS.get(lang).to_owned(), Severity::Normal),
             _ => (counted(strings::ALERTS_FIRING, count), Severity::Danger),
         };
         let (remark, severity) = match node.machine() {
-            Some(MonitoringNode::Monitor(monitor)) => match monitor.culprit {
+            Some(MonitoringNode::Monitor(monitor)) => match monitor.root_cause {
                 Some(id) => {
                     (strings::ROOT_CAUSE_IS.fill(lang, &[("service", name(id).get(lang))]), Severity::Danger)
                 }
                 None => alerts(monitor.alarms.values().filter(|is_firing| **is_firing).count(), false),
             },
-            Some(MonitoringNode::Notifier(notifier)) => alerts(notifier.firing.len(), notifier.is_unwatched),
-            Some(MonitoringNode::OnCall(on_call)) => alerts(on_call.firing.len(), on_call.is_unwatched),
+            Some(MonitoringNode::Notifier(notifier)) => {
+                alerts(notifier.firing.len(), notifier.is_monitor_down)
+            }
+            Some(MonitoringNode::OnCall(on_call)) => alerts(on_call.firing.len(), on_call.is_monitor_down),
             Some(MonitoringNode::Service(service)) => match service.failed {
                 _ if service.is_slow => (strings::IS_SLOW.get(lang).to_owned(), Severity::Danger),
                 0 => (counted(strings::SERVED, service.ok as usize), Severity::Normal),
@@ -192,7 +194,8 @@ fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram
         return;
     };
     let is_healthy = |id: &NodeId| matches!(machine(world, *id), Some(MonitoringNode::Service(service)) if !service.is_slow);
-    if let Some(id) = monitor.culprit.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
+    if let Some(id) =
+        monitor.root_cause.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
     {
         style.status =
             strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
@@ -221,7 +224,7 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
             && !on_call.firing.contains(&(AlertKind::Down, *id))
     };
     let is_missed =
-        !on_call.is_unwatched && [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].iter().any(is_unreported);
+        !on_call.is_monitor_down && [SHOP, CART_ID, SEARCH_ID, DATABASE_ID].iter().any(is_unreported);
     if is_missed && !diagram.options.is_question_open {
         let (status, tint) = match diagram.violated_at_us(property::ON_CALL_KNOWS) {
             Some(_) => (strings::OUTAGE_MISSED, Tint::Danger),

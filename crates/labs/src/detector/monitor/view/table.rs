@@ -58,7 +58,7 @@ impl StatusTable<'_> {
         }
         for (index, (&id, target)) in self.monitor.targets.iter().enumerate() {
             let row = rect.row(index, self.monitor.targets.len(), 0.0);
-            if self.monitor.culprit == Some(id) {
+            if self.monitor.root_cause == Some(id) {
                 let highlight = Rect { x: row.x - 5.0, width: row.width + 10.0, ..row };
                 widgets.pen().rect(highlight, 4.0, Style::fill(ColorToken::DangerWash));
             }
@@ -96,8 +96,8 @@ impl StatusTable<'_> {
         let (status, color) = match target.value {
             SampleStatus::None => (strings::NO_DATA, ColorToken::Quiet),
             SampleStatus::Fresh => (strings::TARGET_UP, ColorToken::Ok),
-            SampleStatus::Silent => (strings::TARGET_DOWN, ColorToken::Danger),
-            SampleStatus::Repeated => (strings::OLD_SAMPLE, ColorToken::Warn),
+            SampleStatus::TimedOut => (strings::TARGET_DOWN, ColorToken::Danger),
+            SampleStatus::Stale => (strings::OLD_SAMPLE, ColorToken::Warn),
         };
         let used = widgets.text(rect, status.get(self.lang), font::CAPTION.bold().end(), color);
         rect.take_right(used + 2.0);
@@ -107,8 +107,8 @@ impl StatusTable<'_> {
             let chip = match sample {
                 SampleStatus::None => Chip::default().with_state(ChipState::Absent),
                 SampleStatus::Fresh => Chip::new("", Tint::Ok),
-                SampleStatus::Silent => Chip::default().with_state(ChipState::Lost),
-                SampleStatus::Repeated => Chip::new("", Tint::Warn),
+                SampleStatus::TimedOut => Chip::default().with_state(ChipState::Lost),
+                SampleStatus::Stale => Chip::new("", Tint::Warn),
             };
             widgets.chip(strip.column(slot, MAX_SCRAPES, 2.0), &chip);
         }
@@ -116,7 +116,7 @@ impl StatusTable<'_> {
 
     /// Draws the failures since the previous scrape, as a count or as a share of the service's requests.
     fn draw_errors(&self, widgets: &mut WidgetPainter<'_>, mut rect: Rect, target: &Target, as_count: bool) {
-        if matches!(target.value, SampleStatus::None | SampleStatus::Silent) {
+        if matches!(target.value, SampleStatus::None | SampleStatus::TimedOut) {
             widgets.text(rect, "–", font::BODY, ColorToken::Quiet);
             return;
         }

@@ -41,7 +41,7 @@ fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
         "ballot": (proposer.ballot.round > 0).then_some(proposer.ballot),
         "round": proposer.round,
         "leader": proposer.presumed_leader(node.id),
-        "up": proposer.up.iter().collect::<Vec<_>>(),
+        "live_proposers": proposer.up.iter().collect::<Vec<_>>(),
         "promises": proposer.promises.keys().collect::<Vec<_>>(),
         "next_slot": proposer.next_slot,
         "open": proposer.proposals.keys().collect::<Vec<_>>(),
@@ -57,7 +57,7 @@ fn replica_state(replica: &LogReplica, learner: Option<&Learner>) -> Value {
     let keys: Map<String, Value> =
         replica.keys.iter().map(|(&key, value)| (key_name(key), json!(value))).collect();
     json!({
-        "chosen_below": replica.chosen_below,
+        "first_unchosen_slot": replica.first_unchosen_slot,
         "log": log_json(&replica.log),
         "keys": keys,
         "open": learner.map_or(json!([]), |learner| json!(learner.open.keys().collect::<Vec<_>>())),
@@ -102,7 +102,7 @@ fn entry_json(entry: Entry) -> Value {
 
 fn client_state(client: &Client) -> Value {
     json!({
-        "waits_for": client.call.map(|call| call.op),
+        "pending": client.call.map(|call| call.op),
         "attempts": client.call.map(|call| call.attempts),
         "queue": client.queue.len() as u64,
     })

@@ -11,7 +11,7 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match node.machine() {
         Some(WorkQueueNode::Worker(worker)) => json!({
             "role": "worker",
-            "held": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
+            "prefetched": worker.held.iter().map(|it| it.2).collect::<Vec<_>>(),
             "processed": worker.processed,
             "connection": worker.connection,
         }),
