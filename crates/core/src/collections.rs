@@ -6,7 +6,7 @@
 //! `collect`.
 //!
 //! [`PersistentMap`] is for large collections that must be cheap to clone, such as keys, records and znodes.
-//! Clones share structure through `Arc`, and an update copies only the path to one leaf.
+//! It wraps the red-black tree of `rpds`: clones share structure, and an update copies only the path to one entry.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;

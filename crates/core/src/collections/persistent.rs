@@ -1,128 +1,70 @@
-//! A persistent ordered map, stored as a three-level tree of root, branches and leaves.
+//! Adapts the red-black tree of `rpds` to the method names and semantics of [`VecMap`](super::VecMap).
 //!
-//! Cloning increments one reference count. An update copies one leaf, one branch and the root.
+//! Cloning increments one reference count. An update copies the path from the root to one entry.
 
 use std::borrow::Borrow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::{Bound, RangeBounds};
-use std::sync::Arc;
 
+use rpds::RedBlackTreeMapSync;
 use serde::{Serialize, Serializer};
 
-/// The maximum number of entries in a leaf.
-const LEAF_CAPACITY: usize = 32;
-const BRANCH_CAPACITY: usize = 64;
-/// A leaf with fewer entries is merged with the next leaf of its branch, if the result fits.
-const MERGE_THRESHOLD: usize = LEAF_CAPACITY / 4;
-
-type Leaf<K, V> = Arc<Vec<(K, V)>>;
-type Branch<K, V> = Arc<Vec<Leaf<K, V>>>;
-
-/// The branch, leaf and entry indices of an entry. The end position is `(branch count, 0, 0)`.
-type Position = (usize, usize, usize);
+/// The size of a tree node: a reference count, three pointers and a colour.
+const NODE_BYTES: usize = 5 * size_of::<usize>();
 
 /// An ordered map for large collections, whose clones share unmodified structure.
 pub struct PersistentMap<K, V> {
-    /// Invariant: each branch has 1 to [`BRANCH_CAPACITY`] leaves, and each leaf has 1 to [`LEAF_CAPACITY`]
-    /// entries.
-    branches: Arc<Vec<Branch<K, V>>>,
-    len: u64,
+    tree: RedBlackTreeMapSync<K, V>,
+    /// The number of updates other than appends. `rpds` does not expose which nodes two trees share, so
+    /// [`Self::unshared_bytes`] estimates it from this count. It does not affect equality or hashing.
+    updates: usize,
 }
 
-impl<K, V> PersistentMap<K, V> {
+impl<K: Ord, V> PersistentMap<K, V> {
     /// Creates an empty map.
     #[must_use]
     pub fn new() -> Self {
-        Self { branches: Arc::default(), len: 0 }
+        Self { tree: RedBlackTreeMapSync::new_sync(), updates: 0 }
     }
 
     /// Returns the number of entries.
     #[must_use]
-    pub const fn len(&self) -> usize {
-        self.len as usize
+    pub fn len(&self) -> usize {
+        self.tree.size()
     }
 
     /// Returns `true` if the map has no entries.
     #[must_use]
-    pub const fn is_empty(&self) -> bool {
-        self.len == 0
-    }
-
-    #[cfg(test)]
-    pub(super) fn leaf_count(&self) -> usize {
-        self.branches.iter().map(|branch| branch.len()).sum()
-    }
-
-    /// Returns the number of child pointers in the root and in branches not shared with `other`, and the
-    /// total number of child pointers.
-    #[cfg(test)]
-    pub(super) fn count_unshared_pointers(&self, other: &Self) -> (usize, usize) {
-        let is_shared =
-            |branch: &&Branch<K, V>| other.branches.iter().any(|theirs| Arc::ptr_eq(theirs, branch));
-        let unshared: usize =
-            self.branches.iter().filter(|branch| !is_shared(branch)).map(|branch| branch.len()).sum();
-        (self.branches.len() + unshared, self.branches.len() + self.leaf_count())
+    pub fn is_empty(&self) -> bool {
+        self.tree.is_empty()
     }
 
     /// Iterates over the entries in key order.
-    #[must_use]
-    pub fn iter(&self) -> Iter<'_, K, V> {
-        Iter { branches: &self.branches, start: (0, 0, 0), end: self.end() }
+    pub fn iter(&self) -> <&Self as IntoIterator>::IntoIter {
+        self.tree.iter()
     }
 
     /// Iterates over the keys in ascending order.
-    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + Clone {
+    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> {
         self.iter().map(|(key, _)| key)
     }
 
     /// Iterates over the values in key order.
-    pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + Clone {
+    pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> {
         self.iter().map(|(_, value)| value)
     }
 
     /// Returns the entry with the smallest key.
     #[must_use]
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next()
+        self.tree.first()
     }
 
     /// Returns the entry with the largest key.
     #[must_use]
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next_back()
-    }
-}
-
-impl<K, V> PersistentMap<K, V> {
-    fn end(&self) -> Position {
-        (self.branches.len(), 0, 0)
-    }
-
-    fn entry_at(&self, (branch, leaf, index): Position) -> Option<&(K, V)> {
-        self.branches.get(branch)?.get(leaf)?.get(index)
-    }
-
-    /// Returns the position of the first entry whose key does not satisfy `is_before`.
-    fn partition_point(&self, is_before: impl Fn(&K) -> bool) -> Position {
-        let ends_before = |leaf: &Leaf<K, V>| leaf.last().is_some_and(|(key, _)| is_before(key));
-        let branch = self.branches.partition_point(|branch| branch.last().is_some_and(&ends_before));
-        let Some(leaves) = self.branches.get(branch) else { return self.end() };
-        let leaf = leaves.partition_point(&ends_before);
-        (branch, leaf, leaves[leaf].partition_point(|(key, _)| is_before(key)))
-    }
-}
-
-impl<K: Ord, V> PersistentMap<K, V> {
-    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
-    where
-        K: Borrow<Q>,
-    {
-        let position = self.partition_point(|other| other.borrow() < key);
-        match self.entry_at(position) {
-            Some((found, _)) if found.borrow() == key => Ok(position),
-            _ => Err(position),
-        }
+        self.tree.last()
     }
 
     /// Returns a reference to the value for `key`.
@@ -131,7 +73,7 @@ impl<K: Ord, V> PersistentMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().and_then(|position| self.entry_at(position)).map(|(_, value)| value)
+        self.tree.get(key)
     }
 
     /// Returns `true` if the map contains `key`.
@@ -140,43 +82,39 @@ impl<K: Ord, V> PersistentMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).is_ok()
+        self.tree.contains_key(key)
     }
 
-    /// Returns the size of the leaves that are not shared with `other`, in bytes.
+    /// Estimates the bytes that are not shared with `other`, a later version of this map, in constant time.
     #[must_use]
     pub fn unshared_bytes(&self, other: &Self) -> usize {
-        let is_shared = |leaf: &Leaf<K, V>| {
-            other
-                .find(&leaf[0].0)
-                .is_ok_and(|(branch, index, _)| Arc::ptr_eq(&other.branches[branch][index], leaf))
-        };
-        let mut entries = 0;
-        for (index, branch) in self.branches.iter().enumerate() {
-            if !other.branches.get(index).is_some_and(|counterpart| Arc::ptr_eq(counterpart, branch)) {
-                let unshared = branch.iter().filter(|leaf| !is_shared(leaf));
-                entries += unshared.map(|leaf| leaf.capacity()).sum::<usize>();
-            }
+        if self.is_empty() || self.tree.ptr_eq(&other.tree) {
+            return 0;
         }
-        entries * size_of::<(K, V)>()
+        // Appends all copy the same path, and the paths of other updates overlap near the root.
+        let paths = self.updates.abs_diff(other.updates).saturating_add(1).min(self.len());
+        let nodes = (paths * ((self.len() / paths).ilog2() as usize + 2)).min(self.len());
+        nodes * NODE_BYTES + paths * size_of::<(usize, K, V)>()
     }
 
-    /// Iterates in key order over the entries whose keys are in `range`.
-    pub fn range<Q: Ord + ?Sized>(&self, range: impl RangeBounds<Q>) -> Iter<'_, K, V>
+    /// Iterates in key order over the entries whose keys are in `range`, which may be empty or reversed.
+    pub fn range<Q: Ord + ?Sized, R: RangeBounds<Q>>(
+        &self,
+        range: R,
+    ) -> impl DoubleEndedIterator<Item = (&K, &V)>
     where
         K: Borrow<Q>,
     {
-        let start = match range.start_bound() {
-            Bound::Unbounded => (0, 0, 0),
-            Bound::Included(key) => self.partition_point(|other| other.borrow() < key),
-            Bound::Excluded(key) => self.partition_point(|other| other.borrow() <= key),
+        // `rpds` panics on these ranges, and a protocol must not panic for any input.
+        let is_reversed = match (range.start_bound(), range.end_bound()) {
+            (Bound::Excluded(start), Bound::Excluded(end)) => start >= end,
+            (
+                Bound::Included(start) | Bound::Excluded(start),
+                Bound::Included(end) | Bound::Excluded(end),
+            ) => start > end,
+            _ => false,
         };
-        let end = match range.end_bound() {
-            Bound::Unbounded => self.end(),
-            Bound::Included(key) => self.partition_point(|other| other.borrow() <= key),
-            Bound::Excluded(key) => self.partition_point(|other| other.borrow() < key),
-        };
-        Iter { branches: &self.branches, start, end }
+        (!is_reversed).then(|| self.tree.range(range)).into_iter().flatten()
     }
 }
 
@@ -186,27 +124,21 @@ impl<K: Ord + Clone, V: Clone> PersistentMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|position| self.value_mut(position))
+        // `rpds` would copy the path even if the key is absent.
+        self.get(key)?;
+        self.updates = self.updates.wrapping_add(1);
+        self.tree.get_mut(key)
     }
 
     /// Inserts an entry and returns the key's previous value, if any.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        // Fast path: logs and sorted input only ever append.
-        let last = self.branches.last().and_then(|branch| branch.last()?.last());
-        let found = if last.is_some_and(|(last, _)| *last < key) { Err(self.end()) } else { self.find(&key) };
-        match found {
-            Ok(position) => Some(std::mem::replace(self.value_mut(position), value)),
-            Err(position) => {
-                self.len += 1;
-                let branches = Arc::make_mut(&mut self.branches);
-                if position.0 == branches.len() {
-                    append(branches, (key, value));
-                } else {
-                    insert_at(branches, position, (key, value));
-                }
-                None
-            }
+        let mut previous = None;
+        if self.last_key_value().is_some_and(|(last, _)| *last >= key) {
+            previous = self.get(&key).cloned();
+            self.updates = self.updates.wrapping_add(1);
         }
+        self.tree.insert_mut(key, value);
+        previous
     }
 
     /// Removes `key` and returns its value, if any.
@@ -214,179 +146,64 @@ impl<K: Ord + Clone, V: Clone> PersistentMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (branch, leaf, index) = self.find(key).ok()?;
-        self.len -= 1;
-        let branches = Arc::make_mut(&mut self.branches);
-        let leaves = Arc::make_mut(&mut branches[branch]);
-        let (_, value) = Arc::make_mut(&mut leaves[leaf]).remove(index);
-        merge_underfull_leaf(leaves, leaf);
-        if leaves.is_empty() {
-            branches.remove(branch);
-        }
+        let value = self.get(key)?.clone();
+        self.updates = self.updates.wrapping_add(1);
+        self.tree.remove_mut(key);
         Some(value)
     }
-
-    fn value_mut(&mut self, (branch, leaf, index): Position) -> &mut V {
-        let leaves = Arc::make_mut(&mut Arc::make_mut(&mut self.branches)[branch]);
-        &mut Arc::make_mut(&mut leaves[leaf])[index].1
-    }
 }
 
-/// Appends an entry without splitting full nodes, so that append-only maps stay densely packed.
-fn append<K: Clone, V: Clone>(branches: &mut Vec<Branch<K, V>>, entry: (K, V)) {
-    let is_full = |branch: &Branch<K, V>| {
-        branch.len() == BRANCH_CAPACITY && branch[BRANCH_CAPACITY - 1].len() == LEAF_CAPACITY
-    };
-    let Some(branch) = branches.last_mut().filter(|branch| !is_full(branch)) else {
-        branches.push(Arc::new(vec![Arc::new(vec![entry])]));
-        return;
-    };
-    let leaves = Arc::make_mut(branch);
-    match leaves.last_mut().filter(|leaf| leaf.len() < LEAF_CAPACITY) {
-        Some(leaf) => Arc::make_mut(leaf).push(entry),
-        None => leaves.push(Arc::new(vec![entry])),
-    }
-}
-
-fn insert_at<K: Clone, V: Clone>(
-    branches: &mut Vec<Branch<K, V>>,
-    (branch, mut leaf, mut index): Position,
-    entry: (K, V),
-) {
-    let leaves = Arc::make_mut(&mut branches[branch]);
-    if leaves[leaf].len() == LEAF_CAPACITY {
-        let upper_half = Arc::make_mut(&mut leaves[leaf]).split_off(LEAF_CAPACITY / 2);
-        leaves.insert(leaf + 1, Arc::new(upper_half));
-        if index > LEAF_CAPACITY / 2 {
-            (leaf, index) = (leaf + 1, index - LEAF_CAPACITY / 2);
-        }
-    }
-    Arc::make_mut(&mut leaves[leaf]).insert(index, entry);
-    if leaves.len() > BRANCH_CAPACITY {
-        let upper_half = leaves.split_off(BRANCH_CAPACITY / 2);
-        branches.insert(branch + 1, Arc::new(upper_half));
-    }
-}
-
-/// Removes the leaf if it is empty, or merges it with the next one if it is underfull.
-fn merge_underfull_leaf<K: Clone, V: Clone>(leaves: &mut Vec<Leaf<K, V>>, leaf: usize) {
-    let len = leaves[leaf].len();
-    if len == 0 {
-        leaves.remove(leaf);
-    } else if len < MERGE_THRESHOLD
-        && leaves.get(leaf + 1).is_some_and(|next| len + next.len() <= LEAF_CAPACITY)
-    {
-        let next = leaves.remove(leaf + 1);
-        Arc::make_mut(&mut leaves[leaf]).extend_from_slice(&next);
-    }
-}
-
-/// An iterator over the entries of a [`PersistentMap`], in key order.
-pub struct Iter<'a, K, V> {
-    branches: &'a [Branch<K, V>],
-    start: Position,
-    end: Position,
-}
-
-impl<K, V> Clone for Iter<'_, K, V> {
-    fn clone(&self) -> Self {
-        Self { branches: self.branches, start: self.start, end: self.end }
-    }
-}
-
-impl<'a, K, V> Iterator for Iter<'a, K, V> {
+impl<'a, K: Ord, V> IntoIterator for &'a PersistentMap<K, V> {
     type Item = (&'a K, &'a V);
-
-    fn next(&mut self) -> Option<Self::Item> {
-        if self.start >= self.end {
-            return None;
-        }
-        let (branch, leaf, index) = self.start;
-        let leaves = &self.branches[branch];
-        self.start = if index + 1 < leaves[leaf].len() {
-            (branch, leaf, index + 1)
-        } else if leaf + 1 < leaves.len() {
-            (branch, leaf + 1, 0)
-        } else {
-            (branch + 1, 0, 0)
-        };
-        let (key, value) = &leaves[leaf][index];
-        Some((key, value))
-    }
-}
-
-impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
-    fn next_back(&mut self) -> Option<Self::Item> {
-        if self.start >= self.end {
-            return None;
-        }
-        self.end = match self.end {
-            (branch, 0, 0) => {
-                let leaves = &self.branches[branch - 1];
-                (branch - 1, leaves.len() - 1, leaves[leaves.len() - 1].len() - 1)
-            }
-            (branch, leaf, 0) => (branch, leaf - 1, self.branches[branch][leaf - 1].len() - 1),
-            (branch, leaf, index) => (branch, leaf, index - 1),
-        };
-        let (branch, leaf, index) = self.end;
-        let (key, value) = &self.branches[branch][leaf][index];
-        Some((key, value))
-    }
-}
-
-impl<'a, K, V> IntoIterator for &'a PersistentMap<K, V> {
-    type Item = (&'a K, &'a V);
-    type IntoIter = Iter<'a, K, V>;
+    type IntoIter = <&'a RedBlackTreeMapSync<K, V> as IntoIterator>::IntoIter;
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
     }
 }
 
-impl<K, V> Clone for PersistentMap<K, V> {
+impl<K: Ord, V> Clone for PersistentMap<K, V> {
     fn clone(&self) -> Self {
-        Self { branches: Arc::clone(&self.branches), len: self.len }
+        Self { tree: self.tree.clone(), updates: self.updates }
     }
 }
 
-impl<K, V> Default for PersistentMap<K, V> {
+impl<K: Ord, V> Default for PersistentMap<K, V> {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for PersistentMap<K, V> {
+impl<K: Ord + fmt::Debug, V: fmt::Debug> fmt::Debug for PersistentMap<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self).finish()
     }
 }
 
-// Leaf boundaries depend on the order of updates, so they must not affect equality.
-
-impl<K: PartialEq, V: PartialEq> PartialEq for PersistentMap<K, V> {
+impl<K: Ord, V: PartialEq> PartialEq for PersistentMap<K, V> {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.branches, &other.branches)
-            || (self.len == other.len && self.iter().eq(other.iter()))
+        self.tree == other.tree
     }
 }
 
-impl<K: Eq, V: Eq> Eq for PersistentMap<K, V> {}
+impl<K: Ord, V: Eq> Eq for PersistentMap<K, V> {}
 
-impl<K: PartialOrd, V: PartialOrd> PartialOrd for PersistentMap<K, V> {
+impl<K: Ord, V: PartialOrd> PartialOrd for PersistentMap<K, V> {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
-        self.iter().partial_cmp(other.iter())
+        self.tree.partial_cmp(&other.tree)
     }
 }
 
 impl<K: Ord, V: Ord> Ord for PersistentMap<K, V> {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        self.iter().cmp(other.iter())
+        self.tree.cmp(&other.tree)
     }
 }
 
-impl<K: Hash, V: Hash> Hash for PersistentMap<K, V> {
+// Fingerprints depend on this encoding, so it is not left to `rpds`.
+impl<K: Ord + Hash, V: Hash> Hash for PersistentMap<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.len.hash(state);
+        (self.len() as u64).hash(state);
         for entry in self {
             entry.hash(state);
         }
@@ -409,7 +226,7 @@ impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for PersistentMap<K, V> {
     }
 }
 
-impl<K: Serialize, V: Serialize> Serialize for PersistentMap<K, V> {
+impl<K: Ord + Serialize, V: Serialize> Serialize for PersistentMap<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self)
     }
@@ -417,7 +234,7 @@ impl<K: Serialize, V: Serialize> Serialize for PersistentMap<K, V> {
 
 /// An ordered set for large collections, whose clones share unmodified structure.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct PersistentSet<T> {
+pub struct PersistentSet<T: Ord> {
     items: PersistentMap<T, ()>,
 }
 
@@ -435,29 +252,29 @@ impl<T: Ord + Clone> PersistentSet<T> {
 
     /// Returns the number of items.
     #[must_use]
-    pub const fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.items.len()
     }
 
     /// Returns `true` if the set has no items.
     #[must_use]
-    pub const fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
     /// Iterates over the items in ascending order.
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + Clone {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
         self.items.keys()
     }
 }
 
-impl<T> Default for PersistentSet<T> {
+impl<T: Ord> Default for PersistentSet<T> {
     fn default() -> Self {
         Self { items: PersistentMap::new() }
     }
 }
 
-impl<T: Serialize> Serialize for PersistentSet<T> {
+impl<T: Ord + Serialize> Serialize for PersistentSet<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.items.keys())
     }

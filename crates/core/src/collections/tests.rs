@@ -81,14 +81,25 @@ fn maps_match_btree_map() {
 }
 
 #[test]
-fn update_copies_little_of_large_map() {
-    let map: PersistentMap<u32, u32> = (0..100_000).map(|key| (key, key)).collect();
-    let mut changed = map.clone();
-    changed.insert(100_000, 0);
-    changed.remove(&5_000);
-    let (copied, total) = changed.count_unshared_pointers(&map);
-    assert!(copied <= 3 * 64 + 100_000 / (32 * 64), "{copied} of {total} child pointers were copied");
-    assert!(total > 1_500, "only {total} child pointers");
+fn unshared_bytes_grow_with_updates_but_not_with_appends() {
+    let map: PersistentMap<u32, u32> = (0..10_000).map(|key| (key, key)).collect();
+    let unshared_after = |keys: std::ops::Range<u32>| {
+        let mut changed = map.clone();
+        changed.extend(keys.map(|key| (key, 0)));
+        map.unshared_bytes(&changed)
+    };
+    assert_eq!(unshared_after(0..0), 0);
+    assert_eq!(unshared_after(10_000..10_001), unshared_after(10_000..11_000));
+    assert!(unshared_after(10_000..11_000) < 1_000 && unshared_after(0..1_000) > 50_000);
+}
+
+#[test]
+fn reversed_range_is_empty() {
+    use std::ops::Bound::{Excluded, Included};
+    let map: PersistentMap<u32, u32> = (0..10).map(|key| (key, key)).collect();
+    for range in [(Included(5), Excluded(3)), (Excluded(5), Excluded(5)), (Included(5), Excluded(5))] {
+        assert_eq!(map.range(range).next(), None, "{range:?}");
+    }
 }
 
 #[test]
@@ -110,10 +121,6 @@ fn equality_ignores_insertion_order() {
     let descending: PersistentMap<u32, u32> = (0..500).rev().map(|key| (key, key)).collect();
     assert_eq!(ascending, descending);
     assert_eq!(hash_of(&ascending), hash_of(&descending));
-    assert!(
-        ascending.leaf_count() < descending.leaf_count(),
-        "the maps should have different leaf boundaries"
-    );
 }
 
 #[test]
