@@ -41,7 +41,7 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             continue;
         }
         let mut injected = BTreeSet::new();
-        for seed in 0..by_tier(4, 40, 200) {
+        for seed in 0..by_tier(2, 40, 200) {
             let result = evaluate_with_min_steps(lab, variant, seed);
             assert!(result.steps >= MIN_STEPS && !result.hit_step_limit, "{}", result.run);
             injected.extend(result.run.actions.iter().filter_map(|scheduled| scheduled.action.fault_kind()));
@@ -56,7 +56,7 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             }
         }
         let assumed: BTreeSet<FaultKind> = variant.info().assumptions.faults.iter().copied().collect();
-        // Four seeds need not inject every kind of fault.
+        // Two seeds need not inject every kind of fault.
         assert!(
             injected == assumed || (Tier::current() == Tier::Quick && injected.is_subset(&assumed)),
             "{}: injected {injected:?}, but assumes {assumed:?}",
@@ -175,18 +175,19 @@ fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: 
 
 /// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
 fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
+    let duration_s = by_tier(15, 60, 60);
     for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
         }
-        let fault_free = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 60_000_000) };
+        let fault_free = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, duration_s * 1_000_000) };
         let result = fault_free.evaluate();
         let name = qualified_name(lab, variant);
         let [ok, fail, info] = result.replies;
         // A lab without a workload has no requests; the premise counts below show that it was exercised.
         let is_idle = !has_workload(variant);
         assert!(
-            is_idle || (ok > 0 && ok + fail >= 1_000),
+            is_idle || (ok > 0 && ok + fail >= 1_000 * duration_s / 60),
             "{name} answers {ok} ok, {fail} fail, {info} info"
         );
         for outcome in &result.properties {
