@@ -18,17 +18,18 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-latest, flags: "" }
-          - { os: macos-latest, flags: --quick }
-          - { os: windows-latest, flags: --quick }
+          - { name: linux, os: ubuntu-latest, arguments: "" }
+          - { name: linux-full, os: ubuntu-latest, arguments: --full }
+          - { name: macos, os: macos-latest, arguments: format tidy lint native tools }
+          - { name: windows, os: windows-latest, arguments: format tidy lint native tools }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/setup
-      - run: cargo xtask test ${{ matrix.flags }}
+      - run: cargo xtask test ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: test-logs-${{ matrix.os }}
+          name: test-logs-${{ matrix.name }}
           path: target/test-logs

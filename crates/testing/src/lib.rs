@@ -5,9 +5,9 @@ use proptest::test_runner::{Config, RngSeed};
 /// The thoroughness of a test run, selected by `FAULTSCOPE_TIER=quick|full|exhaustive`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tier {
-    /// All golden runs and lessons, but few seeds and samples.
+    /// The tier of `cargo xtask test`: all golden runs and lessons, but few seeds and samples.
     Quick,
-    /// The default, which CI uses.
+    /// The tier of `cargo xtask test --full`, and the default of plain `cargo test`.
     Full,
     /// More seeds and fuzz inputs, for releases.
     Exhaustive,
