@@ -25,6 +25,8 @@ pub struct ComparisonRun {
     omitted: Vec<String>,
     /// For a `ComparisonSpec::Run`, whether each mirrored edit was accepted. Needed for undo.
     accepted: Vec<bool>,
+    /// What each undo removed from `accepted`. Needed for redo.
+    undone: Vec<Option<bool>>,
     last_shared_step: Option<u64>,
     /// Whether this run has yet to reach the main cursor.
     pub(crate) is_behind: bool,
@@ -42,6 +44,7 @@ impl ComparisonRun {
             actions: main.run().actions().to_vec(),
             omitted,
             accepted: Vec::new(),
+            undone: Vec::new(),
             last_shared_step: None,
             is_behind: false,
             checked_lengths: (0, 0),
@@ -66,14 +69,27 @@ impl ComparisonRun {
         }
         let result = self.handle.write(|session| session.apply_actions(actions));
         self.accepted.push(result.is_ok());
+        self.undone.clear();
         self.clear_divergence();
         result
     }
 
     /// Mirrors an undo of the main run.
     pub(crate) fn undo(&mut self) {
-        if self.accepted.pop() == Some(true) {
+        let was_accepted = self.accepted.pop();
+        self.undone.push(was_accepted);
+        if was_accepted == Some(true) {
             self.handle.write(Session::undo);
+            self.clear_divergence();
+        }
+    }
+
+    /// Mirrors a redo of the main run.
+    pub(crate) fn redo(&mut self) {
+        let was_accepted = self.undone.pop().flatten();
+        self.accepted.extend(was_accepted);
+        if was_accepted == Some(true) {
+            self.handle.write(Session::redo);
             self.clear_divergence();
         }
     }

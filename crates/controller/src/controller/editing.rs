@@ -81,6 +81,7 @@ impl Controller {
 
     pub(super) fn redo(&mut self) {
         if self.run.edit(Session::redo) {
+            self.comparison.iter_mut().for_each(ComparisonRun::redo);
             self.notice = None;
             self.after_edit();
         }
