@@ -127,6 +127,7 @@ struct Generator {
     settings: String,
     commands: String,
     command_names: String,
+    timer_names: String,
     arguments: String,
     functions: String,
     property_ids: String,
@@ -177,7 +178,14 @@ impl Generator {
                     "{location}faultscope_framework::lab::MessageKind {{ name: {name:?}, short: {short:?}, ink: {color} }},\n"
                 );
             }
-            "timer" => self.timers += &format!("({:?}, {}),\n", heading(entry), text_expr(entry)?),
+            "timer" => {
+                let id = heading(entry);
+                self.timers += &format!("({id:?}, {}),\n", text_expr(entry)?);
+                self.timer_names += &format!(
+                    "#[allow(dead_code)] pub(crate) const {}: &str = {id:?};\n",
+                    constant(&id.replace(' ', "-"))
+                );
+            }
             "legend" => {
                 self.legend_symbols += &format!(
                     "{location}(faultscope_framework::lab::appearance::LegendSymbol::{id}, {}),\n",
@@ -280,6 +288,7 @@ impl Generator {
             ("experiment", &self.experiments),
             ("command", &self.commands),
             ("command_name", &self.command_names),
+            ("timer_name", &self.timer_names),
             ("argument", &self.arguments),
         ] {
             if !list.is_empty() {

@@ -9,7 +9,7 @@ use faultscope_protocol::detector::{
 use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use super::query::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
-use super::strings::{evidence, property, setting};
+use super::strings::{evidence, property, setting, timer_name};
 use super::{Node, Step, World};
 
 /// Returns all properties of the lab.
@@ -116,7 +116,7 @@ impl DeadMembers {
             &Note::Trusts { peer, .. } => Some(peer),
             _ => None,
         });
-        let is_kernel = step.body.as_ref().is_some_and(|body| body.name() == "SynAck");
+        let is_kernel = matches!(step.message_body(), Some(Message::SynAck { .. }));
         let heard =
             step.from.filter(|_| step.kind == StepKind::Deliver && !is_kernel).into_iter().chain(trusted);
         for peer in heard.filter(|peer| self.since(*peer).is_some()).collect::<Vec<_>>() {
@@ -134,7 +134,8 @@ impl DeadMembers {
 /// round.
 fn completeness(dead: &mut DeadMembers, world: World<'_>, step: Step<'_>) -> Observation {
     dead.observe(world, step);
-    let Some(node) = step.node.filter(|_| step.timer == Some("next round")).and_then(|id| world.node(id))
+    let Some(node) =
+        step.node.filter(|_| step.timer == Some(timer_name::NEXT_ROUND)).and_then(|id| world.node(id))
     else {
         return Observation::NotApplicable;
     };

@@ -1,7 +1,7 @@
 //! Typed reads of the servers' state: the leader, its election and pending writes.
 
 use faultscope_core::NodeId;
-use faultscope_protocol::raft::{Message, Role};
+use faultscope_protocol::raft::{Message, Note, Role};
 use faultscope_sim::{Status, StepKind};
 
 use super::{Node, Step, World};
@@ -18,7 +18,7 @@ pub fn leader(world: World<'_>) -> Option<(NodeId, u64)> {
 
 /// Returns the winner and term of an election won in `step`.
 pub fn election_winner(world: World<'_>, step: Step<'_>) -> Option<(NodeId, u64)> {
-    let node = step.node.filter(|_| step.notes.iter().any(|note| note.name() == "became leader"))?;
+    let node = step.node.filter(|_| step.notes().any(|note| matches!(note, Note::BecameLeader { .. })))?;
     Some((node, world.node(node)?.machine()?.as_server()?.current_term))
 }
 

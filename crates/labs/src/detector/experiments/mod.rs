@@ -11,12 +11,13 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings, engine};
 use faultscope_framework::without;
-use faultscope_protocol::detector::{Member, Note, Rule};
+use faultscope_protocol::detector::{Member, Message, Note, Rule};
 use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
 use super::{HEARTBEAT, PHI, SWIM};
+use crate::detector::strings::timer_name;
 
 pub(super) use products::{CORRELATED_FAILURE, MISSING_TARGET, PAGE_DELAY, PRODUCTS};
 
@@ -186,7 +187,7 @@ fn phi_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             let mut sent_us = 0;
             // By then the initial estimate has left the window.
             run.play_with_observer(3 * WARM_UP_US, u64::MAX, |_, step| {
-                if step.timer == Some("next round") && step.node == Some(NodeId::server(2)) {
+                if step.timer == Some(timer_name::NEXT_ROUND) && step.node == Some(NodeId::server(2)) {
                     sent_us = step.at_us;
                 }
             });
@@ -236,8 +237,9 @@ fn cluster_settings(members: u64) -> Vec<Preset> {
 fn periods_until_probed(seed: u64, members: u64) -> TrialSample {
     let from_us = random_fault_time_us(seed);
     let dead = NodeId::server(members as u16);
-    let probes_dead =
-        |step: &Step| step.sent.iter().any(|sent| sent.to == dead && sent.body.name() == "Ping");
+    let probes_dead = |step: &Step| {
+        step.sent.iter().any(|sent| sent.to == dead && matches!(sent.body.get(), Some(Message::Ping { .. })))
+    };
     let actions = crash_all(from_us, members as u16..=members as u16);
     match time_until(&SWIM, &cluster_settings(members), seed, (from_us, actions), probes_dead) {
         TrialSample::Value(us) => TrialSample::Value((us / INTERVAL_US as f64).ceil().max(1.0)),

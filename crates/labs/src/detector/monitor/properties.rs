@@ -6,7 +6,7 @@ use faultscope_protocol::detector::monitor::{AlertKind, Localization, Message, M
 use faultscope_sim::{ActiveFault, Observation, Property, Status};
 
 use super::super::properties::LastFault;
-use super::strings::setting;
+use super::strings::{setting, timer_name};
 use super::{Node, Step, World};
 use crate::detector::strings::{evidence, property};
 
@@ -57,7 +57,7 @@ fn on_call_state(world: World<'_>) -> Option<&faultscope_protocol::detector::mon
 /// down.
 fn on_call_knows(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) -> Observation {
     quiet.1.observe(&step);
-    if !matches!(step.timer, Some("group" | "next scrape" | "next request")) {
+    if !matches!(step.timer, Some(timer_name::GROUP | timer_name::NEXT_SCRAPE | timer_name::NEXT_REQUEST)) {
         return Observation::NotApplicable;
     }
     let dead = |node: &Node<'_>| is_service(node.id) && node.status == Status::Down;
@@ -89,7 +89,7 @@ fn root_cause(quiet: &mut (u64, LastFault), world: World<'_>, step: Step<'_>) ->
     if step.command().is_some() {
         quiet.1 = LastFault(step.at_us);
     }
-    if step.timer != Some("scrape timeout") {
+    if step.timer != Some(timer_name::SCRAPE_TIMEOUT) {
         return Observation::NotApplicable;
     }
     let monitor = step.node.and_then(|id| world.node(id)).and_then(Node::machine);

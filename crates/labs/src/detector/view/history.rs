@@ -7,6 +7,7 @@ use faultscope_core::collections::VecMap;
 use faultscope_protocol::detector::{Member, Message};
 use faultscope_sim::{History, StepKind};
 
+use crate::detector::strings::timer_name;
 use crate::detector::{Node, Step, World};
 
 /// The member whose view the diagram shows.
@@ -53,8 +54,9 @@ impl Observations {
     }
 
     fn record_timeouts(&mut self, node: Node<'_>, now_us: u64) {
-        let started =
-            node.timers().filter(|timer| timer.set_us == now_us && node.timer_name(timer) == "silence");
+        let started = node
+            .timers()
+            .filter(|timer| timer.set_us == now_us && node.timer_name(timer) == timer_name::SILENCE);
         for timer in started {
             let value = node.timer_value(timer);
             if let Some(peer) = value["Silence"].as_str().and_then(|peer| peer.parse().ok()) {
@@ -88,7 +90,7 @@ impl History<Member> for Observations {
             return;
         }
         let has_lanes = member.peers.len() < MAX_LANE_MEMBERS;
-        if has_lanes && step.kind == StepKind::Timer && step.timer == Some("phi") {
+        if has_lanes && step.kind == StepKind::Timer && step.timer == Some(timer_name::PHI) {
             let mut values = [0; MAX_LANE_MEMBERS];
             for (value, number) in values.iter_mut().zip(1..) {
                 let tenths =

@@ -11,6 +11,7 @@ use faultscope_protocol::detector::{Message, PeerStatus};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::host_fault;
+use crate::detector::strings::timer_name;
 use crate::detector::{Node, World, query, strings};
 
 /// The largest cluster that is drawn as a circle with a full table.
@@ -142,7 +143,7 @@ fn draw_member(diagram: &mut Diagram<'_>, node: Node<'_>, slot: layout::CircleSl
     let style = NodeStyle {
         subtitle: subtitle.unwrap_or_default(),
         tint,
-        timer_arc: Some("next round"),
+        timer_arc: Some(timer_name::NEXT_ROUND),
         ..diagram.node_style(node.id, NodeShape::Disc)
     };
     diagram.node(node.id, slot.disc, &style);

@@ -5,8 +5,10 @@ use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Phase};
 
+use crate::coordination::strings::timer_name as coordination_timer;
 use crate::coordination::view::znode_label;
 use crate::election::query::leader_view;
+use crate::election::strings::timer_name;
 use crate::election::{Node, strings};
 
 /// Returns the parts that all algorithms share: role, leader and epoch.
@@ -27,7 +29,7 @@ pub(super) fn base_appearance(node: Node<'_>, lang: Lang) -> NodeAppearance {
         outline,
         epoch,
         epoch_label: if epoch > 0 { epoch_label(epoch) } else { String::new() },
-        timer_arc: Some("leader timeout"),
+        timer_arc: Some(timer_name::LEADER_TIMEOUT),
         ..NodeAppearance::default()
     }
 }
@@ -40,9 +42,9 @@ pub(super) fn bully_appearance(bully: &Bully, base: NodeAppearance, lang: Lang) 
     let (role, remark, timer) = match bully.phase {
         Phase::Follower | Phase::Leader => return base,
         Phase::Idle => return NodeAppearance { role: strings::IDLE.get(lang).to_owned(), ..base },
-        Phase::Listening => (strings::WAITING, strings::RESTARTED, "leader timeout"),
-        Phase::Electing => (strings::CANDIDATE, strings::AWAITS_OK, "answer timeout"),
-        Phase::Waiting => (strings::WAITING, strings::GOT_OK, "coordinator timeout"),
+        Phase::Listening => (strings::WAITING, strings::RESTARTED, timer_name::LEADER_TIMEOUT),
+        Phase::Electing => (strings::CANDIDATE, strings::AWAITS_OK, timer_name::ANSWER_TIMEOUT),
+        Phase::Waiting => (strings::WAITING, strings::GOT_OK, timer_name::COORDINATOR_TIMEOUT),
     };
     let (role, remark) = (role.get(lang).to_owned(), remark.get(lang).to_owned());
     NodeAppearance { role, remark, timer_arc: Some(timer), severity: Severity::Warn, ..base }
@@ -65,5 +67,11 @@ pub(super) fn candidate_appearance(
         }
         (CandidatePhase::Listing | CandidatePhase::Following, _) => warning(strings::CHECKING),
     };
-    NodeAppearance { remark, severity, remark_is_input: true, timer_arc: Some("session lease"), ..base }
+    NodeAppearance {
+        remark,
+        severity,
+        remark_is_input: true,
+        timer_arc: Some(coordination_timer::SESSION_LEASE),
+        ..base
+    }
 }

@@ -27,7 +27,7 @@ use self::common::own_tint;
 use self::history::History;
 use super::model::ElectionModel;
 use super::query::{leader_view, leaders, participants};
-use super::strings::{self, command};
+use super::strings::{self, command, timer_name};
 use super::{Node, World};
 use crate::coordination::view::{message_style, server_appearance};
 
@@ -48,7 +48,7 @@ impl LabView for ElectionModel {
         match node.machine() {
             None => NodeAppearance::default(),
             Some(Election::RandomMax(machine)) if !machine.has_decided => {
-                NodeAppearance { timer_arc: Some("collect timeout"), ..base() }
+                NodeAppearance { timer_arc: Some(timer_name::COLLECT_TIMEOUT), ..base() }
             }
             Some(Election::RandomMax(_) | Election::Ring(_)) => base(),
             Some(Election::Bully(bully)) => bully_appearance(bully, base(), lang),

@@ -26,7 +26,7 @@ use self::appearance::site_name;
 use self::appearance::{client_appearance, in_epoch, site_appearance};
 use self::history::History;
 use super::model::FailoverModel;
-use super::strings::{self, command};
+use super::strings::{self, command, timer_name};
 use super::{Node, World, query};
 
 impl LabView for FailoverModel {
@@ -210,7 +210,7 @@ fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
     let choices = [&*cached.fill(lang, &[("site", &name)]), &format!("→ {name}"), &name];
     widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, ColorToken::InkSoft);
-    if let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == "TTL") {
+    if let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == timer_name::TTL) {
         let left = timer.fires_us.saturating_sub(now_us) as f64
             / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64;
         if inside.height >= 13.0 && inside.width >= 70.0 {

@@ -9,7 +9,7 @@ use faultscope_sim::Status;
 use super::appearance::role;
 use super::history::IncidentHistory;
 use super::{TRAFFIC, linger_us};
-use crate::incident::strings::evidence;
+use crate::incident::strings::{evidence, timer_name};
 use crate::incident::{Node, World, query, strings};
 
 /// Draws the machines as rows if `rect` is wide enough for three hosts, and otherwise as columns.
@@ -70,8 +70,10 @@ fn draw_host(
         style.tint = Tint::Danger;
     }
     let is_compact = rect.height < 50.0;
-    let timer = node.timers().find(|timer| ["start", "back-off"].contains(&node.timer_name(timer)));
-    let back_off = timer.filter(|timer| node.timer_name(timer) == "back-off").map(|timer| {
+    let timer = node
+        .timers()
+        .find(|timer| [timer_name::START, timer_name::BACK_OFF].contains(&node.timer_name(timer)));
+    let back_off = timer.filter(|timer| node.timer_name(timer) == timer_name::BACK_OFF).map(|timer| {
         let time = format_seconds(timer.fires_us.saturating_sub(timer.set_us));
         (
             if is_compact { strings::WAITING } else { strings::BACKING_OFF }.fill(lang, &[("time", &time)]),

@@ -9,6 +9,7 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Setting, Settings, engine};
+use faultscope_protocol::raft::Note;
 use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
 use strings::{experiment, setting};
 
@@ -285,7 +286,7 @@ impl Cluster {
     fn sample_split_vote(&self, seed: u64, down: u64) -> TrialSample {
         let mut first = None;
         let sample = self.measure(self.run(seed, down, Vec::new()), |state, step| {
-            if step.notes.iter().any(|note| note.name() == "became candidate") {
+            if step.notes.iter().any(|note| matches!(note.get(), Some(Note::BecameCandidate { .. }))) {
                 first = first.or_else(|| query::current_term((&state.world).into(), step.node?));
             }
             let (_, term) = query::election_winner((&state.world).into(), step.into())?;

@@ -6,7 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
 
 use crate::raft::query::is_writing;
-use crate::raft::strings::{self, format_op_short};
+use crate::raft::strings::{self, format_op_short, timer_name};
 use crate::raft::{Node, World};
 
 /// Returns each server's term, using the durable term for crashed servers.
@@ -69,7 +69,7 @@ pub(super) fn server_appearance(
         log_indices: Some(visible_indexes(&server.log).collect()),
         earlier_cells: hidden_entry_count(&server.log),
         commit_bar: Some(server.commit_index as usize),
-        timer_arc: Some("election timeout"),
+        timer_arc: Some(timer_name::ELECTION_TIMEOUT),
         ..NodeAppearance::default()
     }
 }
@@ -154,7 +154,7 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         role: strings::CLIENT.get(lang).to_owned(),
         remark: if is_retrying { strings::RETRYING.fill(lang, &[("request", &request)]) } else { request },
         severity: if is_retrying { Severity::Warn } else { Severity::Normal },
-        timer_arc: Some("client retry"),
+        timer_arc: Some(timer_name::CLIENT_RETRY),
         ..NodeAppearance::default()
     }
 }

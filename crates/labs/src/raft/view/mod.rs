@@ -28,7 +28,7 @@ use self::fields::{state, state_with};
 use self::history::{LatestCommand, RaftHistory};
 use self::log::{LogLayout, entry_chip};
 use super::model::RaftModel;
-use super::strings::{self, command, format_op_short, property};
+use super::strings::{self, command, format_op_short, property, timer_name};
 use super::{Node, World, query};
 
 const MAX_DISC_DIAMETER: f64 = 92.0;
@@ -465,7 +465,7 @@ impl FrameInputs<'_> {
         let text = diagram.localize(strings::ELECTION_TIMEOUT);
         let start = slot.disc.center().polar(slot.disc.width / 2.0, 0.37);
         let label = Rect::new(start.x + 16.0, slot.disc.bottom() - 8.0, font::CAPTION.width_of(text), 14.0);
-        let has_timer = node.timers().any(|timer| node.timer_name(timer) == "election timeout");
+        let has_timer = node.timers().any(|timer| node.timer_name(timer) == timer_name::ELECTION_TIMEOUT);
         if has_timer && self.history.commits().next().is_none() && diagram.is_free(label) {
             let mut widgets = diagram.widgets(None);
             widgets.pen().line(start, label.at(-0.03, 0.4), Style::stroke(ColorToken::Control, 1.0));

@@ -19,7 +19,7 @@ use faultscope_sim::Action;
 use self::history::Timelines;
 use super::model::RecoveryModel;
 use super::query::{self, phase, storage};
-use super::strings::{self, branch_letter, command, dollars, evidence, property};
+use super::strings::{self, branch_letter, command, dollars, evidence, property, timer_name};
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
@@ -164,7 +164,7 @@ impl LabView for RecoveryModel {
         let sender = world.servers().find(|&node| query::has_unsaved_transfer(node));
         let running = sender.or_else(|| world.servers().find(|&node| query::branch(node).is_some()));
         let checkpoint = sender.into_iter().chain(world.servers()).find_map(|node| {
-            let index = node.timers().position(|timer| node.timer_name(timer) == "checkpoint")?;
+            let index = node.timers().position(|timer| node.timer_name(timer) == timer_name::CHECKPOINT)?;
             Some(Action::Fire { node: node.id, index: u32::try_from(index).ok()? })
         });
         vec![

@@ -24,7 +24,7 @@ use faultscope_sim::Status;
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
 use self::history::ReplicationHistory;
 use super::model::ReplicationModel;
-use super::strings::{self, command, command_name};
+use super::strings::{self, command, command_name, timer_name};
 use super::{Node, World, query};
 
 /// The width from which clients are drawn beside the servers, in pixels.
@@ -358,7 +358,7 @@ fn draw_manager(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut widgets = diagram.widgets(node.id);
     // The bar fills while the primary is silent.
-    let timer = node.timers().find(|timer| node.timer_name(timer) == "detection timeout");
+    let timer = node.timers().find(|timer| node.timer_name(timer) == timer_name::DETECTION_TIMEOUT);
     let silence = timer.map_or(0.0, |timer| {
         now_us.saturating_sub(timer.set_us) as f64 / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64
     });

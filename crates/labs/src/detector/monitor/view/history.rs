@@ -7,6 +7,7 @@ use faultscope_sim::History;
 
 use super::appearance::MONITOR_ID;
 use super::table::MAX_SCRAPES;
+use crate::detector::monitor::strings::timer_name;
 use crate::detector::monitor::{Node, Step, World};
 use crate::detector::view::history::push_bounded;
 
@@ -20,7 +21,7 @@ impl History<MonitoringNode> for ScrapeHistory {
             return;
         }
         match world.node(MONITOR_ID).and_then(Node::machine) {
-            Some(MonitoringNode::Monitor(monitor)) if step.timer == Some("scrape timeout") => {
+            Some(MonitoringNode::Monitor(monitor)) if step.timer == Some(timer_name::SCRAPE_TIMEOUT) => {
                 let mut samples = monitor.targets.values().map(|target| target.value);
                 push_bounded(
                     &mut self.0,

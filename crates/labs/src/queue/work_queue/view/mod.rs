@@ -25,7 +25,7 @@ use super::model::{MAX_VALUE, WorkQueueModel};
 use super::query::queued_messages;
 use super::strings::{self, command};
 use super::{Node, World};
-use crate::queue::strings::ACK;
+use crate::queue::strings::{ACK, timer_name};
 use crate::queue::view::MIN_FLOW_WIDTH;
 
 impl LabView for WorkQueueModel {
@@ -157,11 +157,13 @@ fn draw_held_messages(node: Node<'_>, diagram: &mut Diagram<'_>, mut rect: Rect)
         Some(WorkQueueNode::Worker(worker)) => {
             let tint = worker_tint(node.id);
             if rect.height >= 30.0 {
-                let progress =
-                    node.timers().find(|timer| node.timer_name(timer) == "work").map_or(0.0, |timer| {
+                let progress = node.timers().find(|timer| node.timer_name(timer) == timer_name::WORK).map_or(
+                    0.0,
+                    |timer| {
                         now_us.saturating_sub(timer.set_us) as f64
                             / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64
-                    });
+                    },
+                );
                 widgets.bar(rect.take_bottom(4.0), progress, 0.0, tint);
                 rect.take_bottom(4.0);
             }
