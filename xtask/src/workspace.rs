@@ -59,14 +59,6 @@ pub(crate) struct Package {
     pub(crate) authors: Vec<String>,
     pub(crate) repository: Option<String>,
     pub(crate) manifest_path: PathBuf,
-    pub(crate) targets: Vec<Target>,
-}
-
-/// A library, binary or test of a package.
-#[derive(Deserialize)]
-pub(crate) struct Target {
-    pub(crate) name: String,
-    pub(crate) kind: Vec<String>,
 }
 
 /// Returns the packages that `cargo metadata` lists with the given arguments.

@@ -122,9 +122,11 @@ impl Step {
                 runner.run(Command::new(xtask).arg(self.name()))
             }
             Self::Lint => {
-                runner.run(cargo().arg("clippy").args(FOR_HOST).arg("--all-targets").args(DENY_WARNINGS))
+                // `--all-targets` omits tests that do not run by default.
+                let targets = ["--all-targets", "--test", "browser"];
+                runner.run(cargo().arg("clippy").args(FOR_HOST).args(targets).args(DENY_WARNINGS))
             }
-            Self::Native => runner.run_tests(&mut native_test_command()?),
+            Self::Native => runner.run_tests(cargo_native("test").args(["--tests", "--no-fail-fast"])),
             Self::Tools => runner.run_tests(&mut tools::test_command()),
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => {
@@ -166,19 +168,6 @@ impl Step {
 pub(crate) fn browser_test_command() -> Result<Command> {
     let mut command = cargo_native("test");
     command.args(["--test", "browser"]).env("CHROME", chromium::ensure_installed()?);
-    Ok(command)
-}
-
-/// Returns a command that runs every test target except the browser's. Cargo cannot exclude a target, and
-/// excluding the package would rebuild shared dependencies with other features.
-fn native_test_command() -> Result<Command> {
-    let mut command = cargo_native("test");
-    command.args(["--no-fail-fast", "--lib", "--bins"]);
-    for target in workspace::packages(&["--no-deps"])?.iter().flat_map(|package| &package.targets) {
-        if target.kind == ["test"] && target.name != "browser" {
-            command.args(["--test", &target.name]);
-        }
-    }
     Ok(command)
 }
 
