@@ -95,3 +95,20 @@ fn comparison_follows_the_cursor_and_the_actions() {
     let second = page.controller.comparison().unwrap().handle.read();
     assert_eq!((second.now_us(), second.run().actions().len()), (page.session().now_us(), 1));
 }
+
+#[test]
+fn independent_comparison_follows_undo_and_redo() {
+    let mut page = open();
+    let other = Box::new(page.session().spec_without_cursor());
+    page.send(Intent::Compare(Some(ComparisonSpec::Run(other))));
+    let action_count =
+        |page: &Page| page.controller.comparison().unwrap().handle.read().run().actions().len();
+    for key in ["n", "c"] {
+        page.key(key);
+    }
+    assert_eq!(action_count(&page), 1);
+    for (intent, expected) in [(Intent::Undo, 0), (Intent::Redo, 1), (Intent::Undo, 0)] {
+        page.send(intent);
+        assert_eq!(action_count(&page), expected);
+    }
+}
