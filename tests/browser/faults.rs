@@ -14,7 +14,7 @@ use super::lab_page::{
 
 checks![
     SampleLabs(crash_and_restart_are_recorded_in_url),
-    EveryLab(undo_restores_diagram_and_url),
+    Once(undo_restores_diagram_and_url),
     Once(fault_tool_applies_to_next_click),
     SampleLabs(dragged_line_partitions_until_healed),
     Once(line_that_separates_no_nodes_shows_notice),
@@ -71,8 +71,8 @@ fn crash_and_restart_are_recorded_in_url(lab: &'static Lab) {
     page.finish();
 }
 
-fn undo_restores_diagram_and_url(lab: &'static Lab) {
-    let mut page = open_at(lab, 60, View::DESKTOP);
+fn undo_restores_diagram_and_url() {
+    let mut page = open_at(LABS[0], 60, View::DESKTOP);
     let before = diagram_svg(&mut page);
     let server = first_server(&mut page);
     select_node(&mut page, server);

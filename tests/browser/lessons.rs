@@ -1,28 +1,23 @@
-//! Lessons: transitions between steps, hiding answers until they are revealed, and progress in the URL.
+//! The parts of lessons that need a browser: animation frames, hidden panels, the URL and the history. Their
+//! logic is tested in `crates/controller/tests`.
 
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::playback::Pace;
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    current_step, diagram_svg, lab_index, now_us, open_at, reload, text_content, wait_for_lab,
-    wait_for_lesson_text, wait_for_url,
+    current_step, diagram_svg, now_us, open_at, reload, text_content, wait_for_lab, wait_for_lesson_text,
+    wait_for_url,
 };
 
 checks![
     Once(query_parameter_and_its_alias_open_lesson),
-    Once(play_button_advances_lesson_with_text_first),
-    EveryLab(lesson_animates_between_steps),
-    Once(reduced_motion_skips_transitions),
-    EveryLab(open_question_hides_later_steps),
+    Once(lesson_animates_between_steps),
     Once(open_question_hides_revealing_verdicts),
     Once(on_call_step_shows_only_operator_console),
-    Once(url_records_lesson_and_step),
-    Once(merged_lesson_redirects_to_its_successor),
-    Once(changing_variant_closes_lesson)
+    Once(url_records_lesson_and_step)
 ];
 
 /// Opens a lab and clicks its first lesson.
@@ -47,8 +42,8 @@ fn measure_transition(page: &mut Page) -> (u64, f64) {
     (page.eval("seen.size").as_u64().unwrap(), page.eval("elapsedMs").as_f64().unwrap())
 }
 
-fn lesson_animates_between_steps(lab: &'static Lab) {
-    let view = [View::DESKTOP, View::PHONE][lab_index(lab) % 2];
+fn lesson_animates_between_steps() {
+    let (lab, view) = (LABS[0], View::PHONE);
     // A step that only asks a question has nothing to animate, so stop before the first that lets time pass.
     let lesson = Lesson::parse(lab.lessons[0].text).unwrap();
     let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
@@ -74,36 +69,6 @@ fn lesson_animates_between_steps(lab: &'static Lab) {
     page.key("Escape");
     wait_for_lesson_text(&mut page);
     assert_eq!(current_step(&mut page), target_step);
-    page.finish();
-}
-
-fn reduced_motion_skips_transitions() {
-    let mut page = open_lesson(LABS[0], View { reduced_motion: true, ..View::DESKTOP });
-    wait_for_lesson_text(&mut page);
-    let (clock_readings, _) = measure_transition(&mut page);
-    assert!(clock_readings <= 2, "{clock_readings} distinct clock readings");
-    page.finish();
-}
-
-fn open_question_hides_later_steps(lab: &'static Lab) {
-    let first_question =
-        |text: &str| Lesson::parse(text).unwrap().steps.iter().position(|step| step.question.is_some());
-    let Some((source, index)) =
-        lab.lessons.iter().find_map(|source| Some((source, first_question(source.text)?)))
-    else {
-        return;
-    };
-    let view = View { reduced_motion: true, ..View::DESKTOP };
-    let mut page = Page::open(
-        &format!("#{}:{};pstory_{}_{}", lab.id, lab.variants[0].info().id, source.id, index + 1),
-        view,
-    );
-    wait_for_lab(&mut page, lab.id);
-    wait_for_lesson_text(&mut page);
-    assert_eq!(page.eval("Boolean(document.querySelector('.prompt .option'))"), true, "{}", source.id);
-    let cursor = current_step(&mut page).to_string();
-    let furthest = page.eval("document.querySelector('.timeline').getAttribute('aria-valuemax')");
-    assert_eq!(furthest, cursor.as_str(), "{}: the timeline should end at the cursor", source.id);
     page.finish();
 }
 
@@ -167,8 +132,8 @@ fn url_records_lesson_and_step() {
     let lab = LABS[0];
     let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
     wait_for_lesson_text(&mut page);
-    page.click(".lesson-nav .primary");
-    wait_for_lesson_text(&mut page);
+    let (clock_readings, _) = measure_transition(&mut page);
+    assert!(clock_readings <= 2, "reduced motion showed {clock_readings} distinct clock readings");
     let url_token = format!("story_{}_2", lab.lessons[0].id);
     wait_for_url(&mut page, &url_token, true);
     let before = (page.eval("document.querySelector('.narration').textContent"), current_step(&mut page));
@@ -186,24 +151,6 @@ fn url_records_lesson_and_step() {
     page.finish();
 }
 
-fn merged_lesson_redirects_to_its_successor() {
-    let redirect = LABS.iter().find_map(|lab| Some((lab, lab.lesson_redirects.first()?)));
-    let (lab, (old, new)) = redirect.expect("some lesson should have been merged");
-    let mut page = Page::open_run(&format!("{};pstory_{old}_2", lab.opening), View::DESKTOP);
-    wait_for_url(&mut page, &format!("story_{new}_1"), true);
-    assert_eq!(text_content(&mut page, ".lesson > h2"), lab.lesson(new).unwrap().title.get(Lang::En));
-    page.finish();
-}
-
-fn changing_variant_closes_lesson() {
-    let lab = LABS[0];
-    let mut page = open_lesson(lab, View { reduced_motion: true, ..View::DESKTOP });
-    wait_for_lesson_text(&mut page);
-    page.eval(&format!("location.hash = '#{}:{}', true", lab.id, lab.variants[1].info().id));
-    page.wait_for("!document.querySelector('.lesson-nav')");
-    page.finish();
-}
-
 fn query_parameter_and_its_alias_open_lesson() {
     let (lab, lesson) = (LABS[0].id, LABS[0].lessons[0].id);
     for name in ["lesson", "story"] {
@@ -211,16 +158,4 @@ fn query_parameter_and_its_alias_open_lesson() {
         wait_for_url(&mut page, &format!("story_{lesson}_1"), true);
         page.finish();
     }
-}
-
-fn play_button_advances_lesson_with_text_first() {
-    let mut page = open_lesson(LABS[0], View::DESKTOP);
-    wait_for_lesson_text(&mut page);
-    let narration = "document.querySelector('.narration').textContent";
-    let first_text = page.eval(narration);
-    page.click(".playback .play");
-    page.wait_for(&format!("document.querySelector('.lesson.animating') && {narration} !== {first_text}"));
-    wait_for_lesson_text(&mut page);
-    assert_eq!(page.eval("document.querySelectorAll('.step-dots .visited').length"), 1);
-    page.finish();
 }

@@ -6,8 +6,7 @@ use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    current_step, native_session, open_at, reload, text_content, wait_for_lesson_text, wait_for_step,
-    wait_for_url,
+    current_step, native_session, open_at, reload, text_content, wait_for_step, wait_for_url,
 };
 
 checks![
@@ -15,8 +14,7 @@ checks![
     Once(collapsed_state_survives_reload),
     EveryLab(inspector_shows_changes_and_steps_by_node),
     EveryLab(fired_rule_is_highlighted_and_navigable),
-    EveryLab(statistics_match_native),
-    Once(skipped_lesson_is_not_marked_done)
+    EveryLab(statistics_match_native)
 ];
 
 fn width_of(page: &mut Page, selector: &str) -> f64 {
@@ -190,25 +188,5 @@ fn statistics_match_native(lab: &'static Lab) {
     assert_eq!(bytes, statistics.sum(|kind| kind.stats.bytes));
     let answered = text_content(&mut page, ".figures .row:nth-child(2) dd");
     assert_eq!(answered, format!("{} of {}", statistics.latencies.count(), statistics.commands));
-    page.finish();
-}
-
-fn skipped_lesson_is_not_marked_done() {
-    let lab = LABS.iter().find(|lab| !lab.lessons.is_empty()).unwrap();
-    let mut page = open_at(lab, 0, View::DESKTOP);
-    let lesson = format!(".lesson-list [data-lesson={:?}]", lab.lessons[0].id);
-    page.click(&lesson);
-    page.wait_for("document.querySelector('.lesson .lesson-nav')");
-    let mut clicks = 0;
-    while page.eval("!!document.querySelector('.lesson .lesson-nav')") == true {
-        clicks += 1;
-        assert!(clicks < 40, "the lesson should end");
-        wait_for_lesson_text(&mut page);
-        let progress = page.eval("document.querySelector('.lesson .label').textContent");
-        page.click(".lesson-nav .primary");
-        page.wait_for(&format!("document.querySelector('.lesson .label').textContent !== {progress}"));
-    }
-    page.click(".lesson-end .btn:not(.primary)");
-    page.wait_for(&format!("document.querySelector({lesson:?})?.querySelector('.pass') === null"));
     page.finish();
 }

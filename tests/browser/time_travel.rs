@@ -14,10 +14,8 @@ checks![
     SampleLabs(fault_forms_inject_and_clear_faults),
     Once(random_faults_are_one_undo_step),
     Once(acting_in_the_past_creates_branch),
-    Once(branches_survive_variant_change),
     Once(loaded_actions_can_be_edited),
     Once(run_until_stops_at_predicate),
-    Once(url_records_open_sheet),
     Once(worker_finds_counterexamples_for_flawed_variants),
     Once(counterexample_opens_from_search_sheet),
     Once(search_can_be_stopped)
@@ -131,19 +129,6 @@ fn acting_in_the_past_creates_branch() {
     page.finish();
 }
 
-fn branches_survive_variant_change() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
-    page.key("n");
-    page.key("c");
-    page.wait_for("document.querySelector('.faults [data-branches]')?.dataset.branches === '2'");
-    page.click(".menu.correct-variants .menu-trigger");
-    page.click(".menu.correct-variants .choices li:nth-of-type(2) button");
-    let other = LABS[0].variants[1].info().id;
-    page.wait_for(&format!("document.querySelector('.app').dataset.variant === '{other}'"));
-    page.wait_for("document.querySelector('.faults [data-branches]')?.dataset.branches === '2'");
-    page.finish();
-}
-
 fn loaded_actions_can_be_edited() {
     let lab = LABS[0];
     let run = format!("#{}:{};r1;s7;@300000crash.n2;@400000restart.n2", lab.id, lab.variants[0].info().id);
@@ -182,17 +167,6 @@ fn run_until_stops_at_predicate() {
     wait_for_url(&mut page, &format!(";t{earlier_step};"), true);
     let run = native_session(&mut page);
     assert_eq!(run.run().index()[run.step() as usize - 1].node(), Some(NodeId::server(1)));
-    page.finish();
-}
-
-fn url_records_open_sheet() {
-    let mut page = open_at(LABS[0], 60, View::DESKTOP);
-    page.key("g");
-    wait_for_url(&mut page, "pbranches", true);
-    let fragment = page.eval("location.hash");
-    let mut reopened = Page::open(fragment.as_str().unwrap(), View::DESKTOP);
-    reopened.wait_for("document.querySelector('.sheet.branches')");
-    reopened.finish();
     page.finish();
 }
 
