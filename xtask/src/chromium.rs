@@ -24,7 +24,7 @@ pub(crate) fn ensure_installed() -> Result<PathBuf> {
 
 fn install() -> Result<()> {
     console::run(apt_get().arg("update"))?;
-    let packages = ["chromium", "fonts-noto-cjk"];
+    let packages = ["chromium-headless-shell", "fonts-noto-cjk"];
     console::run(apt_get().args(["install", "-y", "--no-install-recommends"]).args(packages))
 }
 

@@ -3,8 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::{env, io};
 
-/// Executable names of Chromium, in order of preference.
-const CHROMIUM_NAMES: [&str; 4] = ["chromium", "chromium-browser", "google-chrome", "chrome"];
+/// Executable names of Chromium, in order of preference. The headless shell builds no window around each page, which
+/// makes the browser tests faster.
+const CHROMIUM_NAMES: [&str; 6] = [
+    "chromium-headless-shell",
+    "chrome-headless-shell",
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "chrome",
+];
 
 /// Returns the executable that `CHROME` names or, if that is unset, the first Chromium-based browser in `PATH`
 /// or in the application folders of macOS and Windows.
