@@ -8,11 +8,10 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 
 use faultscope_labs::LABS;
-use serde_json::Value;
 
-use super::harness::{Language, Page, Theme, View, built_site, checks, is_exhaustive};
+use super::harness::{Language, Page, Theme, View, built_site, checks};
 use super::lab_page::{
-    spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
+    load_previews, spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
 };
 
 checks![
@@ -63,7 +62,7 @@ impl Audit {
         // Wait for fade-ins, which would fail the contrast check. Skip scroll-driven animations, which never
         // finish.
         self.page.eval(
-            "Promise.all(document.getAnimations().filter(it => it.timeline === document.timeline)
+            "Promise.allSettled(document.getAnimations().filter(it => it.timeline === document.timeline)
                 .map(it => it.finished)).then(() => true)",
         );
         self.page.settle();
@@ -74,7 +73,7 @@ impl Audit {
 
     /// Navigates by URL fragment, so that axe stays loaded.
     fn navigate(&mut self, hash: &str) {
-        self.page.eval(&format!("location.hash = {}, true", Value::from(hash)));
+        self.page.set_hash(hash);
     }
 
     #[track_caller]
@@ -140,8 +139,8 @@ fn editor_has_no_violations() {
 fn home_page_has_no_violations() {
     let mut violations = Vec::new();
     for view in WIDTHS.into_iter().flat_map(views_at_width) {
-        // Animated previews would compete with axe for the CPU.
-        let mut audit = Audit::open("", View { reduced_motion: !is_exhaustive(), ..view });
+        let mut audit = Audit::open("", view);
+        load_previews(&mut audit.page);
         audit.check("home");
         audit.page.click("#find");
         audit.page.type_text("lease");
@@ -294,7 +293,7 @@ fn lessons_have_no_violations() {
 /// Advances the open lesson until `selector` matches. Returns false if the lesson ends first.
 fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
     loop {
-        page.settle();
+        wait_for_lesson_text(page);
         if page.eval(&format!("document.querySelector({selector:?}) !== null")) == true {
             return true;
         }
@@ -306,7 +305,6 @@ fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
         }
         page.click(".lesson-nav .primary");
         page.wait_for(&format!("{progress_js} !== {before}"));
-        wait_for_lesson_text(page);
     }
 }
 

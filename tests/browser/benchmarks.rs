@@ -16,7 +16,7 @@ const ROUNDS: usize = 5;
 const SEEK_RUN_STEPS: u64 = 1_000_000;
 
 fn throughput_benchmark_matches_native() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     for name in ["raft", "ring"] {
         let expected = expected_bench_response(name);
         for properties in ["without", "with"] {
@@ -48,7 +48,7 @@ fn throughput_benchmark_matches_native() {
 
 fn seek_benchmark_reaches_requested_steps() {
     let seek_count = if is_exhaustive() { 500 } else { 25 };
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     for name in ["raft", "ring"] {
         let (response, ms) =
             timed_request(&mut page, &json!({"store_run": {"workload": name, "steps": SEEK_RUN_STEPS}}));

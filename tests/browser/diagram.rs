@@ -7,8 +7,8 @@ use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    Point, click_targets, diagram_svg, first_server, horizontal_overflow, native_session, node_positions,
-    open_at, reload, step_to_clickable_message, wait_for_url,
+    Point, click_targets, diagram_svg, final_hash, first_server, horizontal_overflow, native_session,
+    node_positions, open_at, reload, step_to_clickable_message, wait_for_url,
 };
 
 checks![
@@ -63,7 +63,7 @@ fn touch_drag_moves_node_but_tap_does_not(lab: &'static Lab) {
     page.wait_for(&format!(
         "document.querySelector('[data-item={node}]').getAttribute('aria-pressed') === 'true'"
     ));
-    assert!(page.eval("!location.hash.includes(';l')").as_bool().unwrap(), "a tap should not move a node");
+    assert!(!final_hash(&mut page).contains(";l"), "a tap should not move a node");
     let corner = page.eval(
         "(() => { const { left, top } = document.querySelector('.diagram-canvas').getBoundingClientRect();
             return [left + 44, top + 44]; })()",
@@ -81,10 +81,7 @@ fn touch_drag_moves_node_but_tap_does_not(lab: &'static Lab) {
 fn keys_move_and_reset_node() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("Shift+ArrowRight");
-    assert!(
-        page.eval("!location.hash.includes(';l')").as_bool().unwrap(),
-        "nothing should move without a selection"
-    );
+    assert!(!final_hash(&mut page).contains(";l"), "nothing should move without a selection");
     page.key("n");
     page.wait_for("document.querySelector('.diagram-list [aria-pressed=true]')");
     let name = page.eval("document.querySelector('.diagram-list [aria-pressed=true]').dataset.item");
@@ -168,7 +165,7 @@ fn popover_follows_moving_message() {
     let [before, _] = popover_and_canvas_bounds(&mut page);
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-    page.wait_for(&format!(
+    page.fast_forward_until(&format!(
         "!document.querySelector('.popover') || Math.hypot(
             document.querySelector('.popover').getBoundingClientRect().left - {},
             document.querySelector('.popover').getBoundingClientRect().top - {}) > 8",
@@ -204,27 +201,18 @@ fn swipe_creates_partition(lab: &'static Lab) {
 /// Prints the frame times of the largest diagram. They depend on the machine, so they are not asserted.
 fn animates_1000_nodes_and_2000_messages() {
     let mut page = Page::open("#bench:diagram", View::DESKTOP);
-    page.wait_for("document.querySelector('.bench output')?.textContent.includes('median')");
+    page.fast_forward_until("document.querySelector('.bench output')?.textContent.includes('median')");
     let read_report = |page: &mut Page| page.eval("document.querySelector('.bench output').textContent");
     let first = read_report(&mut page).as_str().unwrap().to_owned();
     let number =
         |index: usize| first.split(' ').nth(index).and_then(|text| text.parse::<u32>().ok()).unwrap();
     assert_eq!(number(1), 1_000, "{first}");
     assert!(number(3) >= 1_900, "{first}");
-    let next = format!("document.querySelector('.bench output').textContent !== {first:?}");
-    let mut durations_ms = page.trace_frame_times_ms(&next);
-    assert!(durations_ms.len() > 20, "only {} frames were rendered", durations_ms.len());
-    durations_ms.sort_by(f64::total_cmp);
-    let percentile =
-        |percent: usize| durations_ms[(durations_ms.len() * percent / 100).min(durations_ms.len() - 1)];
-    println!("page timer: {}", read_report(&mut page).as_str().unwrap());
-    println!(
-        "trace: script time over {} frames: median {:.2} ms, p95 {:.2} ms, max {:.2} ms",
-        durations_ms.len(),
-        percentile(50),
-        percentile(95),
-        percentile(100)
-    );
+    let start_ms = page.eval("harness.now()");
+    page.fast_forward_until(&format!("document.querySelector('.bench output').textContent !== {first:?}"));
+    let frames = page.eval(&format!("(harness.now() - {start_ms}) / 50")).as_u64().unwrap();
+    assert!(frames > 20, "only {frames} frames were rendered");
+    println!("{}", read_report(&mut page).as_str().unwrap());
     let image = page.eval(
         "(() => { const canvas = document.querySelector('canvas');
             const data = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;

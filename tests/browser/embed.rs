@@ -247,11 +247,15 @@ fn late_loading_does_not_steal_focus() {
     page.key("ArrowRight");
     page.wait_for("location.hash === '#logs'");
 
-    // Open a sheet by its shortcut while its chunk loads slowly.
+    // Open a sheet by its shortcut while its chunk is held back.
     page.eval("frameOf('fault-scope').contentWindow.focus(), true");
     page.wait_for("inside('fault-scope').hasFocus()");
-    let network_conditions = |latency_ms: u32| json!({ "offline": false, "latency": latency_ms, "downloadThroughput": -1, "uploadThroughput": -1 });
-    page.call("Network.emulateNetworkConditions", network_conditions(1_000));
+    page.eval(
+        "(frame => {
+            const { fetch } = frame, released = new Promise(resolve => { window.release = resolve; });
+            frame.fetch = (...args) => released.then(() => fetch(...args));
+        })(frameOf('fault-scope').contentWindow)",
+    );
     page.key("s");
     page.click(".menu-title");
     assert_eq!(
@@ -259,7 +263,7 @@ fn late_loading_does_not_steal_focus() {
         json!(null),
         "the chunk loaded too early"
     );
-    page.call("Network.emulateNetworkConditions", network_conditions(0));
+    page.eval("release()");
     page.wait_for("inside('fault-scope').querySelector('.sheet')");
     page.settle();
     page.key("ArrowLeft");
@@ -383,6 +387,8 @@ fn lazy_element_loads_when_scrolled_into_view() {
         <p style='height:3000px'>tall</p><fault-scope lab='raft' load='view' height='500'></fault-scope>";
     fs::write(fixture.folder.path().join("view.html"), html).unwrap();
     let mut page = fixture.open("view.html", View::DESKTOP);
+    // The element learns of its visibility after the first frame.
+    page.settle();
     page.settle();
     assert_eq!(page.eval("frameOf('fault-scope') === null"), true);
     page.eval("scrollTo(0, 4000), true");

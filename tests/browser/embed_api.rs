@@ -109,7 +109,7 @@ fn offscreen_embed_stops_unloads_and_resumes() {
     page.wait_for("inside('fault-scope').documentElement.hasAttribute('data-offscreen')");
     let state = "[player.currentRun, player.currentTime, player.paused]";
     let before = page.eval(&format!("player.play().then(() => {state})"));
-    page.wait_for("cardOf('fault-scope')?.querySelector('img').naturalWidth > 0");
+    page.fast_forward_until("cardOf('fault-scope')?.querySelector('img').naturalWidth > 0");
     assert_eq!(page.eval(state), before, "the run should not advance out of view");
     // A command loads the frame again, and it stays stopped while out of view.
     assert_eq!(page.eval(&format!("player.play().then(() => {state})")), before);
@@ -151,8 +151,11 @@ fn missing_embed_page_falls_back_or_names_its_url() {
     let html = "<fault-scope id=here lab=raft></fault-scope><fault-scope id=gone lab=raft src=nowhere></fault-scope>";
     let mut page = fixture.open_html(html, View::DESKTOP);
     click_card(&mut page, "#here");
+    page.fast_forward_until("frameOf('#here').src.startsWith('blob:')");
     page.wait_for("here.ready");
-    let message = page.eval("gone.play().catch(error => error.message)");
+    page.eval("gone.play().catch(error => { window.failure = error.message; }), true");
+    page.fast_forward_until("window.failure");
+    let message = page.eval("failure");
     assert!(
         message.as_str().unwrap().contains(&format!("{}nowhere/embed.html", fixture.site.url())),
         "{message}"

@@ -24,7 +24,7 @@ const SEEDS_PER_REQUEST: u64 = 20;
 const FAULTS_UNTIL_US: u64 = 10_000_000;
 
 fn browser_fingerprints_match_native(lab: &'static Lab) {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     for (variant, first) in batches(lab) {
         let settings = Settings::defaults(&variant.settings());
         let last = first + SEEDS_PER_REQUEST - 1;
@@ -68,7 +68,7 @@ fn native_fingerprint(variant: &dyn Variant, settings: &Settings, seed: u64) -> 
 }
 
 fn worker_rejects_invalid_requests() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     for (request, needle) in
         [("'dance'", "invalid request"), ("{ fingerprint: { run: 'nowhere:x', steps: 10 } }", "nowhere")]
     {

@@ -10,20 +10,20 @@ use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_f
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
     Once(search_filters_labs),
-    Once(search_opens_lessons_and_defines_terms),
-    Once(course_and_lessons_link_to_each_other),
+    Once(search_opens_lessons_and_defines_terms, Quick),
+    Once(course_and_lessons_link_to_each_other, Quick),
     Once(card_opens_lab_and_logo_returns_home),
     SampleLabs(run_opens_from_spec_or_link),
     Once(invalid_run_spec_shows_inline_error)
 ];
 
 fn wait_for_lesson(page: &mut Page, lesson: &str) {
-    page.wait_for(&format!("location.hash.includes('story_{lesson}_')"));
+    page.fast_forward_until(&format!("location.hash.includes('story_{lesson}_')"));
 }
 
 fn featured_runs_fill_first_screen_and_open_first_lessons() {
     for id in ["raft", "ring", "commit"] {
-        let mut page = Page::open_static_home(View { width: 1280, height: 720, ..View::DESKTOP });
+        let mut page = Page::open("", View { width: 1280, height: 720, ..View::DESKTOP });
         let link = format!(".featured-run[data-lab={id}]");
         let is_visible =
             format!("document.querySelector({link:?}).getBoundingClientRect().bottom <= innerHeight");
@@ -36,7 +36,7 @@ fn featured_runs_fill_first_screen_and_open_first_lessons() {
 }
 
 fn search_opens_lessons_and_defines_terms() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     search(&mut page, "hinted handoff");
     page.wait_for("document.querySelector('.search-result p')?.innerText.length > 20");
     page.key("Enter");
@@ -46,7 +46,7 @@ fn search_opens_lessons_and_defines_terms() {
 }
 
 fn course_and_lessons_link_to_each_other() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     page.click(".site-links a");
     page.wait_for("document.querySelector('#grading')");
     let assigned = page
@@ -65,7 +65,7 @@ fn course_and_lessons_link_to_each_other() {
 }
 
 fn search_filters_labs() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     let lab_count = LABS.len();
     page.wait_for(&format!("document.querySelectorAll('a.lab-card').length === {lab_count}"));
     let mut match_counts = Vec::new();
@@ -106,7 +106,7 @@ fn card_opens_lab_and_logo_returns_home() {
         let opening = faultscope_labs::open(lab.opening).unwrap().spec();
         assert_eq!(app_data(&mut page, "variant"), opening.variant.as_str());
         for (key, value) in &opening.settings {
-            page.wait_for(&format!("decodeURIComponent(location.hash).includes(';{key}={value}')"));
+            page.fast_forward_until(&format!("decodeURIComponent(location.hash).includes(';{key}={value}')"));
         }
         assert_eq!(text_content(&mut page, ".top-bar h1"), lab.title.get(Lang::En));
         page.click(".brand");
@@ -120,7 +120,7 @@ fn card_opens_lab_and_logo_returns_home() {
 fn run_opens_from_spec_or_link(lab: &'static Lab) {
     let text = spec_at_step(lab, 33);
     for input in [text.clone(), format!("https://example.org/course/#{text}")] {
-        let mut page = Page::open_static_home(View::DESKTOP);
+        let mut page = Page::open("", View::DESKTOP);
         page.click("#open-run");
         page.type_text(&input);
         page.click(".open-run button[type=submit]");
@@ -131,7 +131,7 @@ fn run_opens_from_spec_or_link(lab: &'static Lab) {
 }
 
 fn invalid_run_spec_shows_inline_error() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     page.click("#open-run");
     page.key("Enter");
     page.wait_for("document.querySelector('#open-run-error').innerText.trim() !== ''");

@@ -47,10 +47,13 @@ pub(crate) fn wait_for_lab(page: &mut Page, lab: &str) {
     page.settle();
 }
 
-/// Waits until the run reaches the current lesson step.
+/// Plays until the run reaches the open lesson's current step, or shows the lesson's end. Until then, the main
+/// button means *Skip*.
 #[track_caller]
 pub(crate) fn wait_for_lesson_text(page: &mut Page) {
-    page.fast_forward_until("document.querySelector('.lesson:not(.animating) .narration')");
+    page.fast_forward_until(
+        "document.querySelector('.lesson:not(.animating) .lesson-step .narration, .lesson-end')",
+    );
     page.settle();
 }
 
@@ -159,6 +162,23 @@ pub(crate) fn wait_for_url(page: &mut Page, needle: &str, expected: bool) {
     ));
 }
 
+/// Advances the clock until any pending change has been written to the URL, and returns the fragment.
+pub(crate) fn final_hash(page: &mut Page) -> String {
+    page.advance(1_000);
+    page.eval("location.hash").as_str().unwrap().to_owned()
+}
+
+/// Advances the clock until the home page has painted the previews that are in view.
+pub(crate) fn load_previews(page: &mut Page) {
+    page.fast_forward_until(
+        "[...document.querySelectorAll('.preview')].every(it => {
+            const { top, bottom } = it.getBoundingClientRect();
+            return it.querySelector(bottom > 0 && top < innerHeight ? 'canvas[width]' : 'canvas');
+        })",
+    );
+    page.settle();
+}
+
 /// Opens the run in the page's URL natively.
 pub(crate) fn native_session(page: &mut Page) -> Session {
     let spec = page.eval("decodeURIComponent(location.hash.slice(1))").as_str().unwrap().to_owned();
@@ -168,7 +188,8 @@ pub(crate) fn native_session(page: &mut Page) -> Session {
 /// Reloads the page and waits for the lab.
 pub(crate) fn reload(page: &mut Page, lab: &str) {
     page.eval("window.isBefore = true, setTimeout(() => location.reload()), true");
-    page.wait_for("window.isBefore === undefined && window.programStarted === true");
+    page.wait_for("window.isBefore === undefined");
+    page.wait_for_app();
     wait_for_lab(page, lab);
 }
 

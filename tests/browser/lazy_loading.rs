@@ -7,7 +7,7 @@ use faultscope_labs::LABS;
 use serde_json::json;
 
 use super::harness::{Page, Server, View, checks, serve};
-use super::lab_page::{current_step, spec_at_step, wait_for_lab};
+use super::lab_page::{current_step, load_previews, spec_at_step, wait_for_lab};
 use super::site_fixtures::TempDir;
 
 checks![
@@ -106,7 +106,7 @@ fn failed_sheet_load_can_be_retried() {
 }
 
 fn home_prefetches_labs_on_idle_or_hover() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     page.settle();
     let is_lab = |name: &String| LABS.iter().any(|lab| name.starts_with(&format!("{}-", lab.id)));
     assert_eq!(requested_chunks(&mut page).iter().filter(|name| is_lab(name)).count(), 0);
@@ -125,6 +125,6 @@ fn home_prefetches_labs_on_idle_or_hover() {
     page.finish();
 
     let mut page = Page::open("", View::DESKTOP);
-    page.wait_for("document.querySelector('.featured canvas')");
+    load_previews(&mut page);
     page.finish();
 }

@@ -30,6 +30,7 @@ mod lab_page;
 mod lazy_loading;
 mod legend;
 mod lessons;
+mod main_paths;
 mod malformed_links;
 mod memory;
 mod missing_browser_features;
@@ -62,6 +63,7 @@ fn main() -> std::process::ExitCode {
         axe::CHECKS,
         exports::CHECKS,
         memory::CHECKS,
+        main_paths::CHECKS,
         accessibility::CHECKS,
         time_travel::CHECKS,
         compare::CHECKS,

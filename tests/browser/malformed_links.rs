@@ -48,19 +48,12 @@ fn native_outcome(spec: &str) -> Outcome {
 
 /// Sets the URL fragment to a run spec and returns what the page shows.
 fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
-    let spec = serde_json::Value::from(spec);
-    let shown = page.eval(&format!(
-        "new Promise(resolve => {{
-            const report = () => setTimeout(() => requestAnimationFrame(() => setTimeout(() => {{
-                const problem = document.querySelector('.error-card p')?.innerText ?? null;
-                const {{ lab, step }} = document.querySelector('.app').dataset;
-                resolve([problem, lab ?? '', Number(step ?? 0)]);
-            }})));
-            const before = location.hash;
-            location.hash = '#' + {spec}.replaceAll('%', '%25');
-            if (location.hash === before) report(); else addEventListener('hashchange', report, {{ once: true }});
-        }})"
-    ));
+    page.set_hash(&format!("#{}", spec.replace('%', "%25")));
+    page.settle();
+    let shown = page.eval(
+        "(({ lab, step }) => [document.querySelector('.error-card p')?.innerText ?? null, lab ?? '', Number(step ?? 0)])
+            (document.querySelector('.app').dataset)",
+    );
     match shown[0].as_str() {
         Some(problem) => Outcome::Error(problem.to_owned()),
         None => Outcome::Run(shown[1].as_str().unwrap().to_owned(), shown[2].as_u64().unwrap()),

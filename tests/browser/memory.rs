@@ -33,10 +33,11 @@ fn play_round(page: &mut Page) {
     page.click(".until-sheet input");
     page.type_text(&format!("time >= {until_ms}ms"));
     // Enter is ignored while the submit button is disabled.
-    page.settle();
     page.wait_for("!document.querySelector('.until-sheet button[type=submit]').disabled");
     page.key("Enter");
-    page.wait_for(&format!("Number(document.querySelector('.app').dataset.step) >= {before} + 90000"));
+    page.fast_forward_until(&format!(
+        "(it => it.step >= {before} + 90000 && it.playing === 'false')(document.querySelector('.app').dataset)"
+    ));
     page.key("Escape");
     page.wait_for("!document.querySelector('.until-sheet')");
 }
@@ -78,16 +79,14 @@ fn repeated_navigation_does_not_leak() {
     let mut samples = Vec::new();
     for _ in 0..8 {
         for hash in ["", LABS[1].preview_spec, LABS[0].preview_spec] {
-            page.eval(&format!("location.hash = '{hash}'"));
+            page.set_hash(hash);
             let selector = if hash.is_empty() { ".home" } else { ".diagram-canvas" };
             page.wait_for(&format!("document.querySelector('{selector}')"));
             page.settle();
         }
         page.key("Space");
         page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-        for _ in 0..10 {
-            page.settle();
-        }
+        page.advance(500);
         page.key("Space");
         page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
         samples.push([
@@ -131,25 +130,26 @@ fn set_tab_hidden(page: &mut Page, is_hidden: bool) {
     ));
 }
 
-const SLEEP_JS: &str = "new Promise(done => setTimeout(() => done(true), 600))";
+/// The time for which the tests watch the page, on its own clock.
+const WATCH_MS: u32 = 600;
 
 fn hidden_or_paused_page_does_not_render() {
     let mut page = load_at(LABS[0], 60, View::DESKTOP);
     page.eval(COUNT_FRAMES_JS);
     page.key("Space");
-    page.wait_for("window.frameRequests > 5");
+    page.fast_forward_until("window.frameRequests > 5");
     set_tab_hidden(&mut page, true);
-    page.eval(SLEEP_JS);
+    page.advance(WATCH_MS);
     page.eval("(window.frameRequests = 0, painted.clear())");
-    page.eval(SLEEP_JS);
+    page.advance(WATCH_MS);
     assert_eq!(page.eval("[window.frameRequests, painted.size]"), serde_json::json!([0, 0]));
     set_tab_hidden(&mut page, false);
-    page.wait_for("window.frameRequests > 5 && painted.size > 0");
+    page.fast_forward_until("window.frameRequests > 5 && painted.size > 0");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
-    page.eval(SLEEP_JS);
+    page.advance(WATCH_MS);
     page.eval("(window.frameRequests = 0, painted.clear())");
-    page.eval(SLEEP_JS);
+    page.advance(WATCH_MS);
     assert_eq!(
         page.eval("[window.frameRequests, painted.size]"),
         serde_json::json!([0, 0]),
@@ -161,14 +161,15 @@ fn hidden_or_paused_page_does_not_render() {
 fn offscreen_previews_do_not_render() {
     let mut page = Page::open("", View { height: 420, ..View::DESKTOP });
     page.eval(COUNT_FRAMES_JS);
-    page.wait_for("document.querySelector('.preview canvas')");
+    page.fast_forward_until("document.querySelector('.preview canvas')");
     page.eval(
         "document.querySelector('.preview canvas').scrollIntoView({ block: 'center', behavior: 'instant' })",
     );
-    page.wait_for("painted.size > 0");
-    page.eval(SLEEP_JS);
+    page.settle();
+    page.fast_forward_until("painted.size > 0");
+    page.advance(WATCH_MS);
     page.eval("painted.clear()");
-    page.eval(SLEEP_JS);
+    page.advance(WATCH_MS);
     let samples = page.eval(
         "[...document.querySelectorAll('.preview canvas')].map(it => {
             const box = it.getBoundingClientRect();

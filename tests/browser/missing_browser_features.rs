@@ -51,7 +51,10 @@ fn missing_worker_falls_back_to_main_thread() {
             page.eval(&format!("faultscope_request({{ fingerprint: {{ run: '{run}', steps: 100 }} }})"));
         assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
         page.key("s");
-        page.wait_for("document.querySelector('.sheet .btn-row .btn')");
+        // The harness waits for work on the main thread to end, so keep the search short.
+        page.click("#search-states");
+        page.eval("document.activeElement.select()");
+        page.type_text("5000");
         page.click(".sheet .btn-row .btn");
         page.wait_for("document.querySelector('.sheet .found')");
         page.wait_for("/[1-9]/.test(document.querySelector('.sheet .found').textContent)");

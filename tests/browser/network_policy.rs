@@ -63,7 +63,7 @@ fn csp_is_present_and_enforced() {
 }
 
 fn home_loads_only_its_own_assets() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     page.eval(RECORD_CSP_VIOLATIONS_JS);
     let requests = page.requests();
     let requested_names = |extension: &str| {

@@ -17,14 +17,9 @@ checks![
     Once(partially_deployed_site_is_not_cached)
 ];
 
-/// An expression that resolves to true once the service worker has cached the site and is active.
-const IS_CACHED_JS: &str = "navigator.serviceWorker.getRegistration().then(it => it?.active?.state === 'activated' && !it.installing)";
-
-#[track_caller]
+/// Waits until the service worker has cached the site and is active.
 fn wait_until_cached(page: &mut Page) {
-    page.wait_for(&format!(
-        "(window.isCached ||= false, {IS_CACHED_JS}.then(it => window.isCached = it), window.isCached)"
-    ));
+    page.wait_for("navigator.serviceWorker.getRegistration().then(it => it?.active?.state === 'activated' && !it.installing)");
 }
 
 fn reload(page: &mut Page) {
@@ -33,10 +28,23 @@ fn reload(page: &mut Page) {
     page.wait_for_app();
 }
 
-/// Waits until the pending update has counted the open tabs, which it does 1.5 s after a page starts. A tab that
-/// is reloading or closing at that moment would not be counted.
-fn wait_for_activation_check(page: &mut Page) {
-    page.eval("new Promise(resolve => setTimeout(() => resolve(true), 5000))");
+/// An addition to the updated service worker, which runs in real time. It records in the cache `checks` each time
+/// that it has counted the open tabs, and reports their number on request.
+const OBSERVE_UPDATE_JS: &str = "
+    const listTabs = clients.matchAll.bind(clients);
+    clients.matchAll = async (options) => {
+        const tabs = await listTabs(options);
+        await (await caches.open('checks')).put(crypto.randomUUID(), new Response());
+        return tabs;
+    };
+    addEventListener('message', ({ ports: [port] }) => {
+        if (port) listTabs({ includeUncontrolled: true }).then(tabs => port.postMessage(tabs.length));
+    });";
+
+/// Waits until the pending update has counted the open tabs `count` times, which it does shortly after a page
+/// starts. A tab that is reloading or closing at that moment would not be counted.
+fn wait_for_activation_checks(page: &mut Page, count: u32) {
+    page.wait_for(&format!("caches.open('checks').then(it => it.keys()).then(it => it.length >= {count})"));
 }
 
 fn home_lab_and_lesson_work_offline() {
@@ -47,7 +55,7 @@ fn home_lab_and_lesson_work_offline() {
     wait_until_cached(&mut page);
     let url = site.url();
     drop(site);
-    page.wait_for("fetch('./icon.svg', { cache: 'reload' }).then(() => { window.isThere = true }, () => { window.isThere = false }), window.isThere !== undefined");
+    page.wait_for("fetch('./icon.svg', { cache: 'reload' }).then(() => true, () => true)");
 
     reload(&mut page);
     page.wait_for("document.querySelectorAll('.home .lab-card[data-lab]').length > 2");
@@ -91,7 +99,7 @@ fn publish_update(folder: &Path, page: &mut Page) -> String {
     }
     let start = manifest.find("\"version\":\"").unwrap() + "\"version\":\"".len();
     manifest.replace_range(start..start + 16, "AnotherVersion..");
-    fs::write(folder.join("offline.js"), manifest).unwrap();
+    fs::write(folder.join("offline.js"), manifest + OBSERVE_UPDATE_JS).unwrap();
     text
 }
 
@@ -128,32 +136,34 @@ fn update_applies_atomically_after_old_tabs_close() {
         "the open page should not see the server's newer lesson"
     );
     page.eval("navigator.serviceWorker.getRegistration().then(it => it.update()).then(() => true)");
-    page.wait_for("(navigator.serviceWorker.getRegistration().then(it => { window.isWaiting = Boolean(it.waiting) }), window.isWaiting)");
+    page.wait_for("navigator.serviceWorker.getRegistration().then(it => it.waiting)");
     assert_eq!(is_updated(&mut page), (false, false), "the update should wait in the background");
 
     // While another tab uses the old version, every tab stays on it.
     page.eval("window.other = open('./', 'other'), true");
     page.wait_for("other.document.querySelector('.home .lab-card[data-lab]')");
-    wait_for_activation_check(&mut page);
+    wait_for_activation_checks(&mut page, 1);
     reload(&mut page);
-    wait_for_activation_check(&mut page);
+    wait_for_activation_checks(&mut page, 2);
     page.eval("window.other = open('', 'other'), true");
     assert_eq!(is_updated(&mut page), (false, false), "both tabs should stay on the old version");
     page.eval("window.other.close(), true");
-    page.wait_for("window.other.closed");
+    // A closed tab counts as a client for a while.
+    page.wait_for(
+        "navigator.serviceWorker.getRegistration().then(({ waiting }) => new Promise(resolve => {
+            const { port1, port2 } = new MessageChannel();
+            port1.onmessage = ({ data }) => resolve(data === 1);
+            waiting.postMessage('count tabs', [port2]);
+        }))",
+    );
 
     reload(&mut page);
-    let is_active = "(navigator.serviceWorker.getRegistration().then(it => { window.isWaiting = Boolean(it.waiting) }), window.isWaiting === false)";
-    // On a slow machine the page is still fetching previews when the update tries to activate. The browser may then
-    // defer activation until the old worker is idle, which can take longer than one wait allows.
-    for page_age_ms in [25_000, 50_000] {
-        page.wait_for(&format!("{is_active} || performance.now() > {page_age_ms}"));
-    }
-    page.wait_for(is_active);
+    page.wait_for("navigator.serviceWorker.getRegistration().then(it => !it.waiting)");
     page.wait_for("document.querySelector('meta[name=newer]')");
     page.wait_for_app();
     assert_eq!(is_updated(&mut page), (true, true), "all files should come from the new version");
-    let cache_count = page.eval("caches.keys().then(names => names.length)");
+    let cache_count =
+        page.eval("caches.delete('checks').then(() => caches.keys()).then(names => names.length)");
     assert_eq!(cache_count, 1, "the old cache should be deleted");
     // Chromium reports the old service worker's termination as a crash.
     let errors = page.close();

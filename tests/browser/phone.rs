@@ -42,7 +42,7 @@ fn touch_steps_plays_and_scrubs() {
     page.tap(".playback-bar .back");
     wait_for_step(&mut page, 60);
     page.tap(".playback-bar .play");
-    page.wait_for("Number(document.querySelector('.app').dataset.step) > 60");
+    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 60");
     page.tap(".playback-bar .play");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
@@ -53,7 +53,7 @@ fn touch_steps_plays_and_scrubs() {
     );
     let at = |index: usize| timeline[index].as_f64().unwrap();
     page.swipe((at(0), at(2)), (at(1), at(2)));
-    page.wait_for(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
+    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
     page.finish();
 }
 

@@ -70,7 +70,7 @@ fn playback_advances_until_paused(lab: &'static Lab) {
     let before = now_us(&mut page);
     page.eval("document.activeElement.blur()");
     page.key("Space");
-    page.wait_for(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
+    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.nowUs) > {before}"));
     page.key("Space");
     assert_paused(&mut page);
     page.finish();
@@ -80,9 +80,7 @@ fn playback_advances_until_paused(lab: &'static Lab) {
 fn assert_paused(page: &mut Page) {
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
     let before = (diagram_svg(page), current_step(page), now_us(page));
-    for _ in 0..5 {
-        page.settle();
-    }
+    page.advance(1_000);
     assert_eq!(
         (diagram_svg(page), current_step(page), now_us(page)),
         before,
@@ -108,7 +106,7 @@ fn playhead_follows_mouse_drag(lab: &'static Lab) {
         page.drag((from.0, y), (to, y));
         let expected_us = end_us as f64 * fraction;
         let tolerance_us = end_us as f64 * 0.02;
-        page.wait_for(&format!(
+        page.fast_forward_until(&format!(
             "Math.abs(Number(document.querySelector('.app').dataset.nowUs) - {expected_us}) < {tolerance_us}"
         ));
         assert!(now_us(&mut page) > last_us);

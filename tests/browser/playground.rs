@@ -10,7 +10,7 @@ use super::single_file::open_single_file;
 checks![
     Once(bug_is_found_and_the_solution_passes),
     Once(draft_survives_reloads_and_links),
-    Once(errors_and_limits_are_shown_with_their_line),
+    Once(errors_and_limits_are_shown_with_their_line, Quick),
     Once(programs_have_native_fingerprints),
     Once(other_labs_load_neither_interpreter_nor_editor),
     Once(single_file_finds_a_bug),
@@ -47,21 +47,9 @@ fn spec_with(challenge: &str, source: &str) -> String {
     format!("{LAB}:{challenge};r1;s1;code={}", code_setting::encode(source).unwrap())
 }
 
-/// Waits until `condition` is truthy. The timeout applies to each run of the search, not to all of them.
-fn wait_for_search(page: &mut Page, condition: &str) {
-    let progress = "(document.querySelector('.bug-search')?.textContent ?? '')";
-    loop {
-        let before = page.eval(progress);
-        page.wait_for(&format!("{condition} || {progress} !== {before}"));
-        if page.eval(&format!("Boolean({condition})")) == true {
-            return;
-        }
-    }
-}
-
 fn find_bug(page: &mut Page) -> String {
     page.click(".code-find");
-    wait_for_search(page, "document.querySelector('.bug-search .found')");
+    page.wait_for("document.querySelector('.bug-search .found')");
     text_content(page, ".bug-search .found")
 }
 
@@ -69,13 +57,13 @@ fn bug_is_found_and_the_solution_passes() {
     let mut page = open("unique-ids;r1;s1;clients=2;think_us=100000-200000");
     assert!(find_bug(&mut page).contains("Duplicate id"));
     assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 3);
-    page.wait_for("document.querySelector('.violations li')");
+    page.fast_forward_until("document.querySelector('.violations li')");
     wait_for_url(&mut page, "crash", true);
     assert!(native_session(&mut page).properties().iter().any(faultscope_sim::Property::is_violated));
 
     page.click(".code-solution");
     page.click(".code-find");
-    wait_for_search(&mut page, "document.querySelectorAll('.bug-search .pass').length === 4");
+    page.wait_for("document.querySelectorAll('.bug-search .pass').length === 4");
     assert!(text_content(&mut page, ".bug-search").contains("messages per operation"));
     page.finish();
 }

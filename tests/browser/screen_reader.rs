@@ -157,7 +157,7 @@ fn each_step_is_announced() {
         assert!(announced.starts_with(&start), "{announced}");
     }
     page.click("[data-stop=message]");
-    page.wait_for("document.querySelector('#live-region').textContent.includes('Step ')");
+    page.fast_forward_until("document.querySelector('#live-region').textContent.includes('Step ')");
     page.eval("document.querySelector('[data-item=n1]').click(), true");
     page.key("c");
     page.wait_for("/crash/.test(document.querySelector('#live-region').textContent)");
@@ -173,7 +173,7 @@ fn fast_playback_is_summarized_on_pause() {
         page.key("]");
     }
     page.key("Space");
-    page.wait_for("Number(document.querySelector('.app').dataset.step) > 400");
+    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 400");
     let announced = text_content(&mut page, "#live-region");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");

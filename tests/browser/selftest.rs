@@ -10,7 +10,7 @@ use super::harness::{Language, Page, Server, Theme, View, checks, serve};
 
 checks![
     Once(clean_page_has_no_errors),
-    Once(console_errors_are_detected),
+    Once(console_errors_are_detected, Quick),
     Once(failed_requests_are_detected),
     Once(cross_origin_requests_are_detected),
     Once(worker_errors_are_detected),
@@ -24,6 +24,8 @@ checks![
     Once(concurrent_pages_all_render),
     Once(pages_do_not_share_storage),
     Once(reused_tabs_start_clean),
+    Once(clock_advances_only_on_request, Quick),
+    Once(scripts_wait_for_downloads_and_deferred_work),
     Once(fast_forward_runs_timers_and_frames_early),
     Once(errors_while_fast_forwarding_are_detected)
 ];
@@ -238,6 +240,7 @@ fn concurrent_pages_all_render() {
     let mut pages: Vec<Page> = (0..3).map(|_| fixture.open(View::DESKTOP)).collect();
     for page in &mut pages {
         page.wait_for("frames_painted > 10");
+        page.settle();
         assert_eq!(page.eval("document.visibilityState"), json!("visible"));
     }
     pages.into_iter().for_each(Page::finish);
@@ -263,6 +266,40 @@ fn reused_tabs_start_clean() {
         page.eval("localStorage.left = sessionStorage.left = window.left = location.hash = 'over', console.error('once')");
         assert_eq!(page.close(), ["console error: once"]);
     }
+}
+
+fn clock_advances_only_on_request() {
+    let fixture = Fixture::new(
+        "<script>
+            window.fired = [], window.times = new Set();
+            setTimeout(() => fired.push('second'), 2);
+            setTimeout(() => fired.push('first'), 1);
+            const frame = time => { times.add(time); window.count = (window.count ?? 0) + 1; requestAnimationFrame(frame); };
+            requestAnimationFrame(frame);
+        </script>",
+    );
+    let mut page = fixture.open(View::DESKTOP);
+    page.wait_for("count > 5");
+    page.settle();
+    assert_eq!(page.eval("[fired, [...times]]"), json!([[], [0]]));
+    page.advance(100);
+    assert_eq!(page.eval("[fired, [...times]]"), json!([["first", "second"], [0, 50, 100]]));
+    page.finish();
+}
+
+fn scripts_wait_for_downloads_and_deferred_work() {
+    let fixture = Fixture::new("<p>hello");
+    let mut page = fixture.open(View::DESKTOP);
+    page.eval(
+        "(async () => {
+            for (window.rounds = 0; rounds < 10; rounds++) {
+                await (await fetch('index.html')).text();
+                await new Promise(resolve => setTimeout(resolve));
+            }
+        })(), true",
+    );
+    assert_eq!(page.eval("rounds"), 10);
+    page.finish();
 }
 
 fn fast_forward_runs_timers_and_frames_early() {

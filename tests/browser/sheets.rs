@@ -7,8 +7,8 @@ use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    current_step, diagram_svg, fill_and_submit, native_session, open_at, spec_at_step, text_content,
-    wait_for_focus, wait_for_lab, wait_for_url,
+    current_step, diagram_svg, fill_and_submit, final_hash, native_session, open_at, spec_at_step,
+    text_content, wait_for_focus, wait_for_lab, wait_for_url,
 };
 
 checks![
@@ -27,17 +27,13 @@ fn settings_are_validated_and_stored_in_url(lab: &'static Lab) {
     page.click(".toolbar-wide .toolbar-btn:not(.small)");
     page.wait_for("document.querySelector('.sheet.settings')");
     wait_for_url(&mut page, "psettings", true);
-    let initial_hash: String = page.eval("location.hash").as_str().unwrap().to_owned();
+    let initial_hash = final_hash(&mut page);
 
     fill_and_submit(&mut page, "#set-loss_ppm", "much");
     page.wait_for("document.querySelector('.setting.wrong [role=alert]')");
     let actual = text_content(&mut page, ".setting.wrong [role=alert]");
     assert!(actual.contains("from 0 to 100 %"), "{actual}");
-    assert_eq!(
-        page.eval("location.hash"),
-        initial_hash.as_str(),
-        "an invalid value should not change the URL"
-    );
+    assert_eq!(final_hash(&mut page), initial_hash, "an invalid value should not change the URL");
     fill_and_submit(&mut page, "#set-loss_ppm", "250");
     page.wait_for("document.querySelector('#set-loss_ppm').getAttribute('aria-invalid') === 'true'");
 
@@ -131,7 +127,7 @@ fn click_by_label(page: &mut Page, selector: &str, title: &str) {
 #[track_caller]
 fn assert_variant(page: &mut Page, lab: &str, variant: &str) {
     page.wait_for(&format!("document.querySelector('.app').dataset.variant === '{variant}'"));
-    page.wait_for(&format!("decodeURIComponent(location.hash).startsWith('#{lab}:{variant};')"));
+    page.fast_forward_until(&format!("decodeURIComponent(location.hash).startsWith('#{lab}:{variant};')"));
     wait_for_lab(page, lab);
 }
 

@@ -6,6 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, Server, View, checks, serve};
+use super::lab_page::load_previews;
 use super::site_fixtures::TempDir;
 
 checks![
@@ -78,8 +79,7 @@ fn app_start_causes_no_layout_shift() {
         let before = shell.eval(TOP_EDGES_JS);
         drop(shell.close());
         let mut page = Page::open("", view);
-        page.wait_for("!document.querySelector('.shell') && document.querySelector('.featured canvas')");
-        page.settle();
+        load_previews(&mut page);
         assert_eq!(page.eval(TOP_EDGES_JS), before, "{} px", view.width);
         page.finish();
     }

@@ -10,7 +10,7 @@ use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, Theme, View, checks, is_exhaustive, workspace_dir};
-use super::lab_page::{current_step, diagram_svg, wait_for_lab, wait_for_lesson_text};
+use super::lab_page::{current_step, diagram_svg, load_previews, wait_for_lab, wait_for_lesson_text};
 
 checks![Once(site_opens_and_plays), Once(home_opens_in_every_view), EveryLab(lab_opens_in_every_view)];
 
@@ -51,7 +51,7 @@ fn lab_opens_in_every_view(lab: &'static Lab) {
 
 /// The URL fragment of each card on the home page.
 static CARD_LINKS: LazyLock<Vec<String>> = LazyLock::new(|| {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     let links = page.eval("[...document.querySelectorAll('a.lab-card')].map(card => card.hash)");
     page.finish();
     serde_json::from_value(links).unwrap()
@@ -78,6 +78,7 @@ fn check_every_view(page_name: &str, url_suffix: &str) {
             page.set_view(*view);
             if url_suffix.is_empty() {
                 page.settle();
+                load_previews(&mut page);
             } else {
                 wait_for_lab(&mut page, page_name);
             }

@@ -1,8 +1,6 @@
 //! The space-time diagram: causal cones, seeking, zooming, lanes, the timeline bracket and a million-step
 //! run.
 
-use std::time::{Duration, Instant};
-
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::render::spacetime::{TimeWindow, cone, nearest_step};
@@ -368,17 +366,10 @@ fn timeline_bracket_moves_window() {
     page.finish();
 }
 
-#[expect(clippy::disallowed_methods, reason = "measures wall-clock time")]
 fn million_step_run_can_be_panned() {
     let spec = Workload::by_name("raft").unwrap().spec;
     let mut page = Page::open(&format!("#{spec};t{LONG_RUN_STEPS}"), View::TALL);
-    let started = Instant::now();
-    let is_loaded_js = format!("document.querySelector('.app')?.dataset.step === '{LONG_RUN_STEPS}'");
-    while page.eval(&format!("Boolean({is_loaded_js})")) != json!(true) {
-        assert!(started.elapsed() < Duration::from_secs(300), "timed out simulating a million steps");
-        page.settle();
-    }
-    println!("simulated {LONG_RUN_STEPS} steps in {:.1} s", started.elapsed().as_secs_f64());
+    page.fast_forward_until(&format!("document.querySelector('.app')?.dataset.step === '{LONG_RUN_STEPS}'"));
     let near = spacetime_state(&mut page);
     assert_eq!(near["is_single"], true, "individual steps should be drawn near the cursor");
     benchmark_panning(&mut page, "single steps");

@@ -88,12 +88,12 @@ fn random_faults_are_one_undo_step() {
     page.key("f");
     page.wait_for("document.querySelector('.sheet.fault-sheet')");
     page.click(&format!("{RANDOM_FAULTS_FORM} .btn-row button"));
-    page.wait_for("(location.hash.match(/@/g) ?? []).length > 3");
+    page.fast_forward_until("(location.hash.match(/@/g) ?? []).length > 3");
     let session = native_session(&mut page);
     assert!(session.run().actions().iter().all(|scheduled| scheduled.time.at_us >= session.now_us()));
     page.key("Escape");
     page.key("u");
-    page.wait_for("!location.hash.includes('@')");
+    page.fast_forward_until("!location.hash.includes('@')");
     page.finish();
 }
 
@@ -158,7 +158,7 @@ fn run_until_stops_at_predicate() {
     fill(&mut page, ".until-sheet input", "time >= 1500ms");
     page.wait_for("!document.querySelector('.until-sheet [type=submit]').disabled");
     page.click(".until-sheet [type=submit]");
-    page.wait_for("Number(document.querySelector('.app').dataset.nowUs) >= 1500000");
+    page.fast_forward_until("document.querySelector('.app[data-playing=false]').dataset.nowUs >= 1500000");
     let matched_step = current_step(&mut page);
     // Seek back to the previous message to the node selected in the list.
     page.click(".until-sheet .direction-pair:nth-of-type(6) button:nth-of-type(1)");
@@ -212,7 +212,7 @@ fn worker_finds_counterexamples_for_flawed_variants() {
         (format!("commit:impatient;r1;s1;{small}"), "timers=1 property=ac1", 10_000),
         (format!("commit:2pc;r1;s1;{small}"), "timers=1 goal=all property=blocked", 10_000),
     ];
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     for (run, bounds, max_states) in cases {
         let start_ms = now_ms(&mut page);
         let (progress, result) = search(&mut page, &run, bounds);
@@ -246,7 +246,7 @@ fn counterexample_opens_from_search_sheet() {
     page.click(".sheet.search .btn-row button");
     page.wait_for("document.querySelector('.findings .fail .btn')");
     page.click(".findings .fail .btn");
-    page.wait_for("location.hash.includes('manual')");
+    page.fast_forward_until("location.hash.includes('manual')");
     let found = native_session(&mut page);
     assert!(found.properties().iter().any(faultscope_sim::Property::is_violated));
     assert_eq!(found.step(), found.len(), "the cursor should be at the violation");

@@ -52,7 +52,7 @@ fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
     // Stop between two steps, at a time that a link does not store.
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-    page.settle();
+    page.advance(100);
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
     let now_us = page.eval("document.querySelector('.app').dataset.nowUs");
@@ -60,11 +60,11 @@ fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
     let block = page.eval("document.querySelector('#lesson-block').value");
     assert!(block.as_str().unwrap().contains("  until time >= 400ms\n  do crash.n2\n"), "{block}");
 
-    page.wait_for("location.hash.includes('record')");
+    page.fast_forward_until("location.hash.includes('record')");
     page.eval("window.isBefore = true, setTimeout(() => location.reload()), true");
     page.wait_for("!window.isBefore && document.querySelector('#lesson-block')");
     assert_eq!(page.eval("document.querySelector('#lesson-block').value"), block);
-    page.wait_for(&format!("document.querySelector('.app').dataset.nowUs === {now_us}"));
+    page.fast_forward_until(&format!("document.querySelector('.app').dataset.nowUs === {now_us}"));
     page.click(".names summary");
     page.click(".names label:nth-of-type(2) input");
     page.type_text("Oslo");
@@ -87,7 +87,7 @@ fn recorded_lesson_survives_a_reload_and_plays_from_its_link() {
 }
 
 fn dropped_lesson_opens_as_plain_text() {
-    let mut page = Page::open_static_home(View::DESKTOP);
+    let mut page = Page::open("", View::DESKTOP);
     let drop_file = |page: &mut Page, text: &str| {
         page.eval(&format!(
             "(dataTransfer => {{
@@ -105,7 +105,7 @@ fn dropped_lesson_opens_as_plain_text() {
     ));
     page.wait_for("faultscope_scene_svg().includes('Virginia')");
     // The address bar keeps the lesson.
-    page.wait_for("location.hash.includes('pstory_lesson_1')");
+    page.fast_forward_until("location.hash.includes('pstory_lesson_1')");
     let link = page.eval("location.hash.slice(1)");
     assert_eq!(import::resolve_link(link.as_str().unwrap()).unwrap().1.as_deref(), Some(LESSON));
     page.finish();

@@ -3,7 +3,7 @@
 use proptest::test_runner::{Config, RngSeed};
 
 /// The thoroughness of a test run, selected by `FAULTSCOPE_TIER=quick|full|exhaustive`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
     /// The tier of `cargo xtask test`: all golden runs and lessons, but few seeds and samples.
     Quick,

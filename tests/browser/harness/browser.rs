@@ -25,6 +25,8 @@ const FLAGS: &[&str] = &[
     "--force-color-profile=srgb",
     "--hide-scrollbars",
     "--lang=en-US",
+    // Sandboxed frames get their own process, which the headless shell would not give them.
+    "--site-per-process",
     // No throttling of tabs that Chromium considers hidden, unresponsive or too quick to navigate.
     "--disable-background-timer-throttling",
     "--disable-backgrounding-occluded-windows",

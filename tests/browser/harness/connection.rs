@@ -54,11 +54,27 @@ impl Connection {
         session: Option<&str>,
     ) -> Result<Value, String> {
         self.send(method, params, session);
+        self.await_response(method, self.last_id)
+    }
+
+    /// Calls a method several times without waiting in between, and panics on an error response.
+    pub(super) fn call_at_once(&mut self, method: &str, calls: impl IntoIterator<Item = Value>) {
+        let first_id = self.last_id + 1;
+        for params in calls {
+            self.send(method, params, None);
+        }
+        for _ in first_id..=self.last_id {
+            self.await_response(method, first_id).unwrap_or_else(|error| panic!("{method}: {error}"));
+        }
+    }
+
+    /// Returns the next response to a call from `first_id` on, and queues the events before it.
+    fn await_response(&mut self, method: &str, first_id: u64) -> Result<Value, String> {
         loop {
             let mut message = self
                 .receive(HANG_TIMEOUT)
                 .unwrap_or_else(|| panic!("{method}: no response within {HANG_TIMEOUT:?}"));
-            if message["id"] == self.last_id {
+            if message["id"].as_u64().is_some_and(|id| id >= first_id) {
                 return match message["error"]["message"].as_str() {
                     Some(error) => Err(error.to_owned()),
                     None => Ok(message["result"].take()),

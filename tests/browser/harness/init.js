@@ -1,4 +1,4 @@
-// Runs first in every document under test, and defines `harness`.
+// Runs after `clock.js` in every document under test, and adds the functions that know the app to `harness`.
 
 addEventListener('faultscope-started', () => { window.programStarted = true; });
 
@@ -6,70 +6,21 @@ addEventListener('faultscope-started', () => { window.programStarted = true; });
 try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame has no storage. */ }
 
 {
-  // The longest frame that the app plays in full.
-  const FRAME_MS = 50;
-  const { requestAnimationFrame, cancelAnimationFrame, setTimeout, clearTimeout } = window;
-  const frames = new Map(), timers = new Map();
-  let skippedMs = 0, initialState;
-  const now = () => performance.now() + skippedMs;
-
-  // Track frame callbacks and timers, so that `skipFrame` can run them early.
-  window.requestAnimationFrame = (callback) => {
-    const id = requestAnimationFrame((time) => { frames.delete(id); callback(time + skippedMs); });
-    frames.set(id, callback);
-    return id;
-  };
-  window.cancelAnimationFrame = (id) => { frames.delete(id); cancelAnimationFrame(id); };
-  window.setTimeout = (callback, delayMs = 0, ...args) => {
-    const fire = () => { window.clearTimeout(id); callback(...args); };
-    const id = setTimeout(fire, delayMs);
-    timers.set(id, { fire, dueMs: now() + delayMs });
-    return id;
-  };
-  window.clearTimeout = (id) => { timers.delete(id); clearTimeout(id); };
-
-  // Lets the app render, which it does in microtasks, without letting the browser paint.
-  const flushMicrotasks = async () => { for (let turn = 0; turn < 20; turn++) await null; };
-
-  const skipFrame = async () => {
-    skippedMs += FRAME_MS;
-    for (const [id, { fire, dueMs }] of [...timers]) {
-      if (!timers.has(id) || dueMs > now()) continue;
-      fire();
-      await flushMicrotasks();
-    }
-    for (const [id, callback] of [...frames]) {
-      if (!frames.has(id)) continue;
-      window.cancelAnimationFrame(id);
-      callback(now());
-      await flushMicrotasks();
-    }
-  };
-
-  const setHash = (hash) => new Promise((resolve) => {
-    addEventListener('hashchange', resolve, { once: true });
-    location.hash = hash;
-  });
+  let initialState;
 
   // Summarises the state that outlives a lab page: storage, and the globals that tests define.
   const sharedState = () => JSON.stringify([
     localStorage, sessionStorage, Object.keys(window).filter((name) => !name.startsWith('faultscope')),
   ]);
 
-  window.harness = {
-    now,
-
-    // Resolves to whether `condition` holds within `timeoutMs`. It may throw while the page is loading.
-    async poll(condition, timeoutMs, fastForward) {
-      const holds = () => { try { return condition(); } catch { return false; } };
-      const deadline = performance.now() + timeoutMs;
-      for (let attempt = 1; !holds(); attempt++) {
-        if (performance.now() > deadline) return false;
-        if (fastForward && attempt % 20) await skipFrame().catch(reportError);
-        else await new Promise((resolve) => setTimeout(resolve, 15));
-      }
-      return true;
-    },
+  Object.assign(harness, {
+    // Resolves once the app has seen the new fragment.
+    setHash: (hash) => new Promise((resolve) => {
+      const before = location.hash;
+      location.hash = hash;
+      if (location.hash === before) resolve();
+      else addEventListener('hashchange', () => resolve(), { once: true });
+    }),
 
     // Makes CSS animations and transitions end as soon as they start.
     skipCssAnimations() {
@@ -81,17 +32,30 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
       for (const type of ['animationstart', 'transitionrun']) addEventListener(type, finish, true);
     },
 
+    // Returns whether an element exists, and no CSS animation is moving it.
+    isAtRest: (element) => element !== null && !document.getAnimations().some((it) => it instanceof CSSAnimation
+      && it.timeline === document.timeline && it.playState === 'running' && it.effect.target.contains(element)),
+
     recordInitialState() { initialState = sharedState(); },
 
     // Returns whether the app is paused in a lab and the test has left nothing behind.
     isAppReusable: () => initialState !== undefined && initialState === sharedState()
       && document.querySelector('.app')?.dataset.playing === 'false',
 
-    // Opens a run by way of the home page, which discards all of the previous lab page's state.
-    async reopen(hash) {
-      await setHash('');
-      if (!await this.poll(() => !document.querySelector('.app').dataset.lab, 30_000)) throw new Error('no home page');
-      await setHash(hash);
+    // Describes the page for a failure report.
+    describe() {
+      const text = (selector) => [...document.querySelectorAll(selector)].map((it) => it.textContent.trim().slice(0, 200));
+      const app = document.querySelector('.app');
+      return Object.entries({
+        url: location.href.slice(0, 500),
+        clock: this.describeClock(),
+        app: app && JSON.stringify({ class: app.className, ...app.dataset }),
+        lesson: text('.lesson > h2, .step-header .label, .lesson-nav .primary, .goal-status').join(' | '),
+        sheet: document.querySelector('.sheet')?.className,
+        messages: text('.notice, [role=alert]').join(' | '),
+        focus: document.activeElement?.cloneNode().outerHTML.slice(0, 200),
+        'the condition threw': this.lastError,
+      }).filter(([, value]) => value).map(([name, value]) => `  ${name}: ${value}`).join('\n');
     },
-  };
+  });
 }

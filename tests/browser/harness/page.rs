@@ -1,5 +1,7 @@
 //! Drives one browser page: navigation, input, script evaluation and screenshots.
-#![expect(clippy::disallowed_methods, reason = "timeouts use the wall clock")]
+//!
+//! The page's clock (`clock.js`) stands still, except in [`Page::fast_forward_until`] and [`Page::advance`]. Every
+//! script and input first waits for the page's downloads and deferred rendering.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -9,7 +11,7 @@ use data_encoding::BASE64;
 use faultscope_devserver::Server;
 use serde_json::{Value, json};
 
-use super::connection::Event;
+use super::connection::{Event, HANG_TIMEOUT};
 use super::console::Console;
 use super::keys::key_events;
 use super::site::built_site;
@@ -17,8 +19,12 @@ use super::tab::Tab;
 use super::tier::is_exhaustive;
 use super::view::View;
 
-/// The time allowed for a condition to hold, generous enough for a heavily loaded machine.
-const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
+/// The number of times that a condition is checked before it fails, not counting checks while the page has work in
+/// progress. That is a minute of waiting on an idle machine, or five minutes on the page's clock.
+const MAX_ATTEMPTS: u64 = 6_000;
+
+const MOUSE: &str = "Input.dispatchMouseEvent";
+const TOUCH: &str = "Input.dispatchTouchEvent";
 
 /// Number of move events in a drag or swipe.
 const DRAG_STEPS: u32 = 8;
@@ -29,10 +35,10 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 /// Time for which the page polls a condition before the harness handles DevTools events.
 const POLL_SLICE_MS: u32 = 200;
 
-const INIT_JS: &str = include_str!("init.js");
+const INIT_JS: &str = concat!(include_str!("clock.js"), include_str!("init.js"));
 
-/// A script that keeps the home page from loading its previews, whose animation occupies a whole core.
-const NEVER_IDLE_JS: &str = "globalThis.requestIdleCallback = () => 0;";
+/// The error with which a script declines to run while the page has work in progress.
+const BUSY_ERROR: &str = "the page is busy";
 
 /// A script that removes service worker support, which some browsers also lack. Otherwise every test would
 /// download the whole site into the offline cache.
@@ -65,23 +71,21 @@ impl Page {
         page
     }
 
-    /// Opens the home page without its animated previews.
-    pub(crate) fn open_static_home(view: View) -> Self {
-        Self::open_with_script("", view, NEVER_IDLE_JS)
-    }
-
-    /// Opens a valid run spec, if possible in an app that an earlier test has left running.
+    /// Opens a valid run spec, or the home page if `spec` is empty, if possible in an app that an earlier test has
+    /// left running.
     ///
     /// An app is not reused after a test changes storage, defines a global, starts a worker or uses
     /// [`Page::call`]. Use [`Page::open`] to test start-up, requests or memory use.
     pub(crate) fn open_run(spec: &str, view: View) -> Self {
         let mut page = Self::new(Tab::acquire(view, true), built_site().origin());
-        let hash = format!("#{spec}");
         if page.tab.has_app && page.tab.view.is_some_and(|old| old.language == view.language) {
             page.set_view(view);
-            page.eval(&format!("harness.reopen({})", Value::from(hash)));
+            // The home page discards all of the previous lab page's state.
+            page.set_hash("");
+            page.wait_for("document.querySelector('.app.home-page')");
+            page.set_hash(spec);
         } else {
-            page.load_app(&hash, view, NEVER_IDLE_JS);
+            page.load_app(&format!("#{spec}"), view, "");
             page.wait_for_app();
             page.eval("harness.recordInitialState()");
         }
@@ -113,7 +117,8 @@ impl Page {
 
     /// Waits until the app has started and replaced the static shell.
     pub(crate) fn wait_for_app(&mut self) {
-        self.wait_for("window.programStarted === true && !document.querySelector('.shell')");
+        // The app waits for the shell to be painted, or for a timeout.
+        self.fast_forward_until("window.programStarted === true && !document.querySelector('.shell')");
     }
 
     /// Opens an arbitrary URL and waits for it to load. The page may contact only `origin`.
@@ -153,6 +158,11 @@ impl Page {
         self.wait_for("document.readyState === 'complete' && location.href === 'about:blank'");
     }
 
+    /// Changes the URL fragment, and waits until the app has seen the change.
+    pub(crate) fn set_hash(&mut self, hash: &str) {
+        self.eval(&format!("harness.setHash({})", Value::from(hash)));
+    }
+
     /// Changes the emulated device and user preferences, without reloading.
     pub(crate) fn set_view(&mut self, view: View) {
         if self.tab.view.replace(view) == Some(view) {
@@ -176,37 +186,56 @@ impl Page {
         self.send("Emulation.setUserAgentOverride", params);
     }
 
-    /// Evaluates a JavaScript expression, awaiting it if it is a promise.
+    /// Evaluates a JavaScript expression, awaiting it if it is a promise. The promise must not depend on the
+    /// page's clock.
     pub(crate) fn eval(&mut self, expression: &str) -> Value {
-        self.try_eval(expression).unwrap_or_else(|error| self.fail(&format!("{expression}: {error}")))
+        let script = format!("if (globalThis.harness?.isBusy()) throw '{BUSY_ERROR}'; {expression}");
+        loop {
+            match self.try_eval(&script) {
+                Ok(value) => return value,
+                Err(error) if error == BUSY_ERROR => self.wait_for("true"),
+                Err(error) => self.fail(&format!("{expression:.1000}: {error}")),
+            }
+        }
     }
 
-    /// Polls until a JavaScript expression is truthy. Panics after `WAIT_TIMEOUT`.
+    /// Waits until a JavaScript expression is truthy, or a promise of a truthy value. The page's clock stands
+    /// still, so a run does not play and the URL is not updated.
     pub(crate) fn wait_for(&mut self, condition: &str) {
         self.poll(condition, false);
     }
 
-    /// Waits like [`Page::wait_for`], but runs the page's timers and animation frames ahead of real time.
+    /// Waits like [`Page::wait_for`], but advances the page's clock a frame at a time, and stops at the first
+    /// frame in which the condition holds.
     pub(crate) fn fast_forward_until(&mut self, condition: &str) {
         self.poll(condition, true);
     }
 
+    /// Advances the page's clock, typically to show that nothing happens.
+    pub(crate) fn advance(&mut self, duration_ms: u32) {
+        self.eval(&format!("harness.advance({duration_ms})"));
+    }
+
     fn poll(&mut self, condition: &str, fast_forward: bool) {
-        let deadline = Instant::now() + WAIT_TIMEOUT;
-        let script = format!("harness.poll(() => Boolean({condition}), {POLL_SLICE_MS}, {fast_forward})");
+        let script = format!("harness.poll(async () => ({condition}), {POLL_SLICE_MS}, {fast_forward})");
+        let (has_hung, mut attempts) = (hang_detector(), 0);
         loop {
             let result = self.try_eval(&script);
             self.handle_queued_events();
-            match result {
+            match &result {
                 Ok(Value::Bool(true)) => return,
-                _ if Instant::now() >= deadline => {
-                    self.fail(&format!(
-                        "timed out after {WAIT_TIMEOUT:?} waiting for: {condition}: {result:?}"
-                    ));
-                }
-                Ok(_) => {}
+                Ok(count) => attempts += count.as_u64().unwrap_or_default(),
+                Err(error) if error.starts_with("SyntaxError") => self.fail(&format!("{condition}: {error}")),
                 // A navigation interrupts the script.
-                Err(_) => self.poll_event(),
+                Err(_) => {
+                    attempts += 1;
+                    self.poll_event();
+                }
+            }
+            if attempts > MAX_ATTEMPTS || has_hung() {
+                let clock = if fast_forward { "running" } else { "stopped" };
+                let error = result.err().map(|error| format!("\n{error}")).unwrap_or_default();
+                self.fail(&format!("gave up waiting, with the clock {clock}, for: {condition}{error}"));
             }
         }
     }
@@ -242,12 +271,10 @@ impl Page {
 
     /// Polls until an expression is truthy in an out-of-process frame.
     pub(crate) fn wait_for_frame(&mut self, url_part: &str, condition: &str) {
-        let deadline = Instant::now() + WAIT_TIMEOUT;
+        let has_hung = hang_detector();
         while self.eval_in_frame(url_part, &format!("Boolean({condition})")) != Some(Value::Bool(true)) {
-            if Instant::now() >= deadline {
-                self.fail(&format!(
-                    "frame {url_part}: timed out after {WAIT_TIMEOUT:?} waiting for: {condition}"
-                ));
+            if has_hung() {
+                self.fail(&format!("frame {url_part}: gave up waiting for: {condition}"));
             }
             self.poll_event();
         }
@@ -267,30 +294,31 @@ impl Page {
 
     /// Clicks at viewport coordinates, in CSS pixels.
     pub(crate) fn click_at(&mut self, x: f64, y: f64) {
-        self.dispatch_mouse("mouseMoved", (x, y), 0);
-        self.dispatch_mouse("mousePressed", (x, y), 1);
-        self.dispatch_mouse("mouseReleased", (x, y), 0);
+        self.move_to(x, y);
+        self.input(MOUSE, [mouse_event("mousePressed", (x, y), 1), mouse_event("mouseReleased", (x, y), 0)]);
     }
 
     /// Moves the mouse to viewport coordinates.
     pub(crate) fn move_to(&mut self, x: f64, y: f64) {
-        self.dispatch_mouse("mouseMoved", (x, y), 0);
+        self.input(MOUSE, [mouse_event("mouseMoved", (x, y), 0)]);
     }
 
     /// Drags with the left mouse button.
     pub(crate) fn drag(&mut self, from: (f64, f64), to: (f64, f64)) {
-        self.dispatch_mouse("mouseMoved", from, 0);
-        self.dispatch_mouse("mousePressed", from, 1);
+        self.move_to(from.0, from.1);
+        self.input(MOUSE, [mouse_event("mousePressed", from, 1)]);
         for point in interpolate(from, to) {
-            self.dispatch_mouse("mouseMoved", point, 1);
+            self.input(MOUSE, [mouse_event("mouseMoved", point, 1)]);
         }
-        self.dispatch_mouse("mouseReleased", to, 0);
+        self.input(MOUSE, [mouse_event("mouseReleased", to, 0)]);
     }
 
     /// Scrolls the mouse wheel down by `delta_y` CSS pixels.
     pub(crate) fn wheel(&mut self, at: (f64, f64), delta_y: f64) {
-        let event = json!({ "type": "mouseWheel", "x": at.0, "y": at.1, "deltaX": 0, "deltaY": delta_y });
-        self.send("Input.dispatchMouseEvent", event);
+        self.input(
+            MOUSE,
+            [json!({ "type": "mouseWheel", "x": at.0, "y": at.1, "deltaX": 0, "deltaY": delta_y })],
+        );
     }
 
     /// Taps the centre of the first element that matches `selector`.
@@ -301,37 +329,41 @@ impl Page {
 
     /// Taps at viewport coordinates.
     pub(crate) fn tap_at(&mut self, x: f64, y: f64) {
-        self.dispatch_touch("touchStart", Some((x, y)));
-        self.dispatch_touch("touchEnd", None);
+        // Chromium times touches by the real clock, so a pause between the two would make this a long press.
+        self.input(TOUCH, [touch_event("touchStart", Some((x, y))), touch_event("touchEnd", None)]);
+        // The click follows the acknowledgement of the touch.
+        self.settle();
     }
 
     /// Performs a one-finger drag.
     pub(crate) fn swipe(&mut self, from: (f64, f64), to: (f64, f64)) {
-        self.dispatch_touch("touchStart", Some(from));
-        for point in interpolate(from, to) {
-            self.dispatch_touch("touchMove", Some(point));
+        let mut moves = interpolate(from, to).map(|point| touch_event("touchMove", Some(point)));
+        // A finger that rests would make a long press.
+        self.input(TOUCH, [touch_event("touchStart", Some(from))].into_iter().chain(moves.by_ref().take(2)));
+        for event in moves.chain([touch_event("touchEnd", None)]) {
+            self.input(TOUCH, [event]);
         }
-        self.dispatch_touch("touchEnd", None);
     }
 
     /// Presses a key: `ArrowLeft`, `a`, `?`, `Control+z`, `Shift+Tab`, `Space`.
     pub(crate) fn key(&mut self, chord: &str) {
-        for event in key_events(chord) {
-            self.send("Input.dispatchKeyEvent", event);
-        }
+        self.input("Input.dispatchKeyEvent", key_events(chord));
     }
 
     /// Inserts text into the focused element.
     pub(crate) fn type_text(&mut self, text: &str) {
-        self.send("Input.insertText", json!({ "text": text }));
+        self.input("Input.insertText", [json!({ "text": text })]);
     }
 
-    /// Waits for fonts to load and for two frames to render.
+    /// Sends input events in one burst, once the page has handled all earlier ones.
+    fn input(&mut self, method: &str, events: impl IntoIterator<Item = Value>) {
+        self.wait_for("true");
+        self.tab.connection.call_at_once(method, events);
+    }
+
+    /// Waits until the browser has laid out the page and the app has adapted to it. The clock stands still.
     pub(crate) fn settle(&mut self) {
-        self.eval(
-            "document.fonts.ready.then(() => new Promise(painted =>
-                requestAnimationFrame(() => requestAnimationFrame(() => painted(true)))))",
-        );
+        self.wait_for("harness.settle().then(() => true)");
     }
 
     /// Captures the viewport as a PNG at device resolution.
@@ -355,32 +387,6 @@ impl Page {
             fs::create_dir_all(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
         }
         fs::write(path, png).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-    }
-
-    /// Traces the page until the expression `until` is truthy. Returns the script time of each animation
-    /// frame, in milliseconds.
-    pub(crate) fn trace_frame_times_ms(&mut self, until: &str) -> Vec<f64> {
-        let trace_config = json!({ "includedCategories": ["devtools.timeline"] });
-        self.send("Tracing.start", json!({ "transferMode": "ReportEvents", "traceConfig": trace_config }));
-        self.wait_for(until);
-        self.send("Tracing.end", json!({}));
-        let deadline = Instant::now() + WAIT_TIMEOUT;
-        let mut durations_ms = Vec::new();
-        loop {
-            match self.tab.connection.next_event(RETRY_INTERVAL) {
-                Some(event) if event.method == "Tracing.tracingComplete" => return durations_ms,
-                Some(event) if event.method == "Tracing.dataCollected" => {
-                    let trace_events = event.params["value"].as_array().into_iter().flatten();
-                    let frames = trace_events
-                        .filter(|event| event["name"] == "FireAnimationFrame" && event["ph"] == "X");
-                    durations_ms
-                        .extend(frames.filter_map(|event| event["dur"].as_f64()).map(|micros| micros / 1e3));
-                }
-                Some(event) => self.on_event(&event),
-                None if Instant::now() >= deadline => self.fail("timed out waiting for the trace"),
-                None => {}
-            }
-        }
     }
 
     /// Collects garbage, then returns a DevTools performance metric such as `JSHeapUsedSize`.
@@ -427,7 +433,7 @@ impl Page {
             self.send("Storage.clearDataForOrigin", params);
         }
         if self.tab.view.is_some_and(|view| !view.touch) {
-            self.move_to(-1.0, -1.0);
+            self.send(MOUSE, mouse_event("mouseMoved", (-1.0, -1.0), 0));
         }
         self.send("Page.resetNavigationHistory", json!({}));
         self.tab.release();
@@ -486,7 +492,11 @@ impl Page {
         let mut response = self.tab.connection.try_call("Runtime.evaluate", params, None)?;
         match &response["exceptionDetails"] {
             Value::Null => Ok(response["result"]["value"].take()),
-            details => Err(details["exception"]["description"].as_str().unwrap_or("exception").to_owned()),
+            details => {
+                let text =
+                    ["description", "value"].iter().find_map(|field| details["exception"][field].as_str());
+                Err(text.unwrap_or("exception").to_owned())
+            }
         }
     }
 
@@ -494,11 +504,9 @@ impl Page {
     /// if it is covered.
     fn element_center(&mut self, selector: &str) -> (f64, f64) {
         let quoted = Value::from(selector);
-        self.wait_for(&format!(
-            "(element => element && !document.getAnimations().some(it => it instanceof CSSAnimation
-                && it.timeline === document.timeline && it.playState === 'running' && it.effect.target.contains(element))
-            )(document.querySelector({quoted}))"
-        ));
+        self.wait_for(&format!("harness.isAtRest(document.querySelector({quoted}))"));
+        // A pending resize could otherwise move the element from under the pointer.
+        self.settle();
         let point = self.eval(&format!(
             "(() => {{
                 const element = document.querySelector({quoted});
@@ -515,35 +523,20 @@ impl Page {
         }
     }
 
-    fn dispatch_mouse(&mut self, kind: &str, at: (f64, f64), buttons: u32) {
-        let button = if kind == "mouseMoved" && buttons == 0 { "none" } else { "left" };
-        let clicks = u32::from(kind != "mouseMoved");
-        let event = json!({
-            "type": kind, "x": at.0, "y": at.1, "button": button, "buttons": buttons, "clickCount": clicks,
-        });
-        self.send("Input.dispatchMouseEvent", event);
-    }
-
-    fn dispatch_touch(&mut self, kind: &str, at: Option<(f64, f64)>) {
-        let points: Vec<Value> = at.into_iter().map(|(x, y)| json!({ "x": x, "y": y })).collect();
-        self.send("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points }));
-    }
-
     fn capture(&mut self, params: Value) -> Vec<u8> {
         let response = self.send("Page.captureScreenshot", params);
         let data = response["data"].as_str().unwrap_or_default();
         BASE64.decode(data.as_bytes()).unwrap_or_else(|error| panic!("invalid screenshot data: {error}"))
     }
 
-    /// Panics with `message`, the URL, the console output and the pending requests.
+    /// Panics with `message`, the console output and the pending requests. The tab adds the page's state.
     fn fail(&mut self, message: &str) -> ! {
         self.handle_queued_events();
-        let url = self.try_eval("location.href").unwrap_or_default();
         let lines = self.console.lines().iter().chain(self.console.errors());
         let lines: Vec<&str> = lines.map(String::as_str).collect();
         let pending: Vec<&str> = self.console.pending_urls().collect();
         let (lines, pending) = (lines.join("\n  "), pending.join("\n  "));
-        panic!("{message}\nat {url}\nconsole:\n  {lines}\npending requests:\n  {pending}")
+        panic!("{message}\nconsole:\n  {lines}\npending requests:\n  {pending}")
     }
 }
 
@@ -557,6 +550,24 @@ impl Drop for FinishGuard {
         let is_unfinished = !self.is_finished && !thread::panicking();
         assert!(!is_unfinished, "a browser test must call Page::finish, which checks for page errors");
     }
+}
+
+/// Returns a function that tells whether a wait has lasted so long that some work will never end.
+#[expect(clippy::disallowed_methods, reason = "measures wall-clock time")]
+fn hang_detector() -> impl Fn() -> bool {
+    let start = Instant::now();
+    move || start.elapsed() > HANG_TIMEOUT
+}
+
+fn mouse_event(kind: &str, at: (f64, f64), buttons: u32) -> Value {
+    let button = if kind == "mouseMoved" && buttons == 0 { "none" } else { "left" };
+    let clicks = u32::from(kind != "mouseMoved");
+    json!({ "type": kind, "x": at.0, "y": at.1, "button": button, "buttons": buttons, "clickCount": clicks })
+}
+
+fn touch_event(kind: &str, at: Option<(f64, f64)>) -> Value {
+    let points: Vec<Value> = at.into_iter().map(|(x, y)| json!({ "x": x, "y": y })).collect();
+    json!({ "type": kind, "touchPoints": points })
 }
 
 /// Returns evenly spaced points after `from`, up to and including `to`.

@@ -9,6 +9,7 @@ use std::{env, thread};
 
 use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
+use faultscope_testing::Tier;
 use libtest_mimic::{Arguments, Trial};
 
 use super::browser::{Browser, SUPERVISOR_ARG, supervise};
@@ -20,8 +21,8 @@ const SAMPLE_LABS: [&str; 3] = ["raft", "ring", "queue"];
 static DURATIONS: Mutex<Vec<(Duration, String)>> = Mutex::new(Vec::new());
 
 thread_local! {
-    /// The locations and messages of the running test's panics, which are shown only if it fails.
-    static PANICS: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
+    /// The running test's panics and the state of its pages, which are shown only if it fails.
+    static REPORT: RefCell<Option<Vec<String>>> = const { RefCell::new(None) };
 }
 
 /// A named test function. Declare these with [`checks`].
@@ -29,6 +30,8 @@ pub(crate) struct Check {
     /// The function's path, including the crate name.
     pub(crate) path: &'static str,
     pub(crate) scope: Scope,
+    /// The lowest tier that runs the check.
+    pub(crate) tier: Tier,
 }
 
 /// A test function and the labs that it runs on.
@@ -43,11 +46,15 @@ pub(crate) enum Scope {
 }
 
 /// Defines a module's `CHECKS` from a list of `Scope(function)`. An unlisted function is reported as dead code.
+///
+/// `Scope(function, Quick)` also runs in the quick tier, and so must pass on the development site, which has no
+/// chunks, service worker or single-file build.
 macro_rules! checks {
-    ($($scope:ident($function:ident)),+ $(,)?) => {
+    ($($scope:ident($function:ident $(, $tier:ident)?)),+ $(,)?) => {
         pub(crate) const CHECKS: &[$crate::harness::Check] = &[$($crate::harness::Check {
             path: concat!(module_path!(), "::", stringify!($function)),
             scope: $crate::harness::Scope::$scope($function),
+            tier: [$(faultscope_testing::Tier::$tier,)? faultscope_testing::Tier::Full][0],
         }),+];
     };
 }
@@ -66,7 +73,8 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
     if !args.nocapture {
         capture_panics();
     }
-    let conclusion = libtest_mimic::run(&args, modules.iter().copied().flatten().flat_map(trials).collect());
+    let checks = modules.iter().copied().flatten().filter(|check| check.tier <= Tier::current());
+    let conclusion = libtest_mimic::run(&args, checks.flat_map(trials).collect());
     Browser::shut_down();
     let mut durations = DURATIONS.lock().unwrap();
     durations.sort();
@@ -82,11 +90,16 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
 fn capture_panics() {
     let default_hook = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
-        PANICS.with_borrow_mut(|panics| match panics {
-            Some(panics) => panics.push(info.to_string()),
+        REPORT.with_borrow_mut(|report| match report {
+            Some(report) => report.push(info.to_string()),
             None => default_hook(info),
         });
     }));
+}
+
+/// Adds text to what is shown if the running test fails.
+pub(super) fn add_to_report(text: String) {
+    REPORT.with_borrow_mut(|report| report.get_or_insert_default().push(text));
 }
 
 fn trials(check: &Check) -> Vec<Trial> {
@@ -105,10 +118,14 @@ fn trials(check: &Check) -> Vec<Trial> {
 fn timed_trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
     Trial::test(name.clone(), move || {
         let start = Instant::now();
-        PANICS.set(Some(Vec::new()));
+        REPORT.set(Some(Vec::new()));
         let result = panic::catch_unwind(AssertUnwindSafe(test));
-        let panics = PANICS.take().unwrap_or_default();
+        let report = REPORT.take().unwrap_or_default().join("\n");
+        if result.is_err() {
+            // The runner repeats this, but only after the last test.
+            eprintln!("\n{name} failed: {report}\n");
+        }
         DURATIONS.lock().unwrap().push((start.elapsed(), name));
-        result.map_err(|_| panics.join("\n").into())
+        result.map_err(|_| report.into())
     })
 }

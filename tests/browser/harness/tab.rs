@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::browser::Browser;
 use super::connection::Connection;
+use super::runner::add_to_report;
 use super::view::View;
 
 static IDLE_TABS: Mutex<Vec<Tab>> = Mutex::new(Vec::new());
@@ -69,12 +70,18 @@ impl Tab {
 
 impl Drop for Tab {
     fn drop(&mut self) {
-        let close = || Browser::shared().close_context(&self.context);
-        if std::thread::panicking() {
-            // The test has already failed, and a second panic would abort all other tests.
-            let _ = catch_unwind(AssertUnwindSafe(close));
-        } else {
-            close();
+        if !std::thread::panicking() {
+            return Browser::shared().close_context(&self.context);
         }
+        // The test has already failed, and a second panic would abort all other tests.
+        let _ = catch_unwind(AssertUnwindSafe(|| {
+            let params = json!({ "expression": "harness.describe()" });
+            let response = self.connection.try_call("Runtime.evaluate", params, None).unwrap_or_default();
+            add_to_report(format!(
+                "page:\n{}",
+                response["result"]["value"].as_str().unwrap_or("  no response")
+            ));
+            Browser::shared().close_context(&self.context);
+        }));
     }
 }
