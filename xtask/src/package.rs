@@ -15,6 +15,7 @@ use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
 use crate::dist::{self, single_file};
+use crate::postprocess::first_frames;
 use crate::{licenses, workspace};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -60,6 +61,7 @@ pub(crate) fn write_all() -> Result<Packages> {
         wheel: folder.join(format!("faultscope-{}-py3-none-any.whl", python_version(VERSION))),
     };
     fs::write(&packages.site, site_archive(&site)?)?;
+    let site = without_first_frames(site)?;
     fs::write(&packages.npm, npm_tarball(&site)?)?;
     fs::write(&packages.wheel, wheel(&site)?)?;
     Ok(packages)
@@ -71,6 +73,15 @@ fn read_site(folder: &Path) -> Result<Files> {
     for name in ENTRY_POINTS.into_iter().chain(LICENSE_FILES) {
         ensure!(site.contains_key(name), "{name} is missing");
     }
+    Ok(site)
+}
+
+/// Removes the pre-rendered frames. Embeds do not show them, and they would add about 2,000 files to every
+/// documentation site.
+fn without_first_frames(mut site: Files) -> Result<Files> {
+    site.retain(|path, _| !Path::new(path).starts_with(first_frames::FOLDER));
+    let page = site.get_mut("index.html").context("index.html is missing")?;
+    *page = first_frames::without_index(str::from_utf8(page)?).into_bytes();
     Ok(site)
 }
 
@@ -179,6 +190,17 @@ mod tests {
         for (path, content) in expected {
             assert_eq!(files.get(path), Some(content), "{path}");
         }
+    }
+
+    #[test]
+    fn integrations_omit_the_first_frames_and_their_index() {
+        let mut site = small_site();
+        let page = "<meta name=\"a\"><meta name=\"faultscope-frames\" content=\"1 raft\nraft basic\"><p>";
+        site.insert("index.html".to_owned(), page.into());
+        site.insert("frames/raft/default.wide.en.svg".to_owned(), Vec::new());
+        let mut site = without_first_frames(site).unwrap();
+        assert_eq!(site.remove("index.html").unwrap(), b"<meta name=\"a\"><p>");
+        assert_eq!(site, small_site());
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 
+use super::html;
 use super::text::escape_html;
 use crate::featured;
 use crate::labs::{Cli, Lab};
@@ -15,6 +16,16 @@ pub(crate) const FOLDER: &str = "frames";
 
 /// Marks the position of the index in `index.html`.
 const PLACEHOLDER: &str = "<!-- frames -->";
+
+/// The name of the meta tag that holds the index.
+const INDEX_NAME: &str = "faultscope-frames";
+
+/// Removes the index from a page, which then requests no frames.
+pub(crate) fn without_index(page: &str) -> String {
+    let mut tags = html::tags(page, "meta");
+    tags.retain(|tag| html::attribute(&page[tag.clone()], "name") == Some(INDEX_NAME));
+    html::remove_ranges(page, &tags)
+}
 
 /// The rendered frames and their index.
 #[derive(PartialEq)]
@@ -48,7 +59,7 @@ impl FirstFrames {
     /// Replaces the placeholder in `page` with the index.
     pub(super) fn with_index(&self, page: &str) -> Result<String> {
         ensure!(page.contains(PLACEHOLDER), "index.html has no `{PLACEHOLDER}`");
-        let tag = format!("<meta name=\"faultscope-frames\" content=\"{}\">", escape_html(&self.index));
+        let tag = format!("<meta name=\"{INDEX_NAME}\" content=\"{}\">", escape_html(&self.index));
         Ok(page.replacen(PLACEHOLDER, &tag, 1))
     }
 
