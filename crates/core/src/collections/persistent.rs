@@ -18,7 +18,7 @@ pub struct PersistentMap<K, V> {
     tree: RedBlackTreeMapSync<K, V>,
     /// The number of updates other than appends. `rpds` does not expose which nodes two trees share, so
     /// [`Self::unshared_bytes`] estimates it from this count. It does not affect equality or hashing.
-    updates: usize,
+    updates: u32,
 }
 
 impl<K: Ord, V> PersistentMap<K, V> {
@@ -92,7 +92,7 @@ impl<K: Ord, V> PersistentMap<K, V> {
             return 0;
         }
         // Appends all copy the same path, and the paths of other updates overlap near the root.
-        let paths = self.updates.abs_diff(other.updates).saturating_add(1).min(self.len());
+        let paths = (self.updates.abs_diff(other.updates) as usize).saturating_add(1).min(self.len());
         let nodes = (paths * ((self.len() / paths).ilog2() as usize + 2)).min(self.len());
         nodes * NODE_BYTES + paths * size_of::<(usize, K, V)>()
     }
