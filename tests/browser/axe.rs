@@ -11,7 +11,7 @@ use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, Theme, View, built_site, checks};
 use super::lab_page::{
-    load_previews, spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_lesson_text, wait_for_step,
+    load_previews, skip_transition, spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_step,
 };
 
 checks![
@@ -274,7 +274,7 @@ fn lessons_have_no_violations() {
         let mut audit = Audit::open(&format!("#{}", spec_at_step(lab, 10)), view);
         wait_for_lab(&mut audit.page, lab.id);
         audit.page.click(".lesson-list ol button");
-        wait_for_lesson_text(&mut audit.page);
+        skip_transition(&mut audit.page);
         audit.check("a lesson");
         if advance_lesson_until(&mut audit.page, ".prompt .option") {
             audit.check("a question");
@@ -293,7 +293,7 @@ fn lessons_have_no_violations() {
 /// Advances the open lesson until `selector` matches. Returns false if the lesson ends first.
 fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
     loop {
-        wait_for_lesson_text(page);
+        skip_transition(page);
         if page.eval(&format!("document.querySelector({selector:?}) !== null")) == true {
             return true;
         }

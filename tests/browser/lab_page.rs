@@ -57,6 +57,16 @@ pub(crate) fn wait_for_lesson_text(page: &mut Page) {
     page.settle();
 }
 
+/// Plays the first frames of a lesson's transition or a solution, if there is one, and skips the rest.
+pub(crate) fn skip_transition(page: &mut Page) {
+    page.wait_for("document.querySelector('.lesson-nav')");
+    page.advance(100);
+    if app_data(page, "playing") == "true" {
+        page.key("Escape");
+    }
+    wait_for_lesson_text(page);
+}
+
 /// Returns a `dataset` entry of the app's root element: "step", "nowUs", "playing" or "variant".
 pub(crate) fn app_data(page: &mut Page, name: &str) -> String {
     let value = page.eval(&format!("document.querySelector('.app').dataset.{name}"));
@@ -73,10 +83,12 @@ pub(crate) fn now_us(page: &mut Page) -> u64 {
     app_data(page, "nowUs").parse().unwrap()
 }
 
-/// Waits until the cursor is at the given step and the page has rendered it.
+/// Waits until the cursor rests at the given step, playing any animation that leads there, and the page has rendered it.
 #[track_caller]
 pub(crate) fn wait_for_step(page: &mut Page, step: u64) {
-    page.wait_for(&format!("document.querySelector('.app').dataset.step === '{step}'"));
+    page.fast_forward_until(&format!(
+        "document.querySelector('.app[data-playing=false]')?.dataset.step === '{step}'"
+    ));
     page.settle();
 }
 

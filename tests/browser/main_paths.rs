@@ -8,8 +8,8 @@ use faultscope_sim::RunSpec;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    app_data, current_step, diagram_svg, first_server, now_us, text_content, wait_for_lab,
-    wait_for_lesson_text, wait_for_step, wait_for_url, wait_until_hatched,
+    current_step, diagram_svg, first_server, now_us, skip_transition, text_content, wait_for_lab,
+    wait_for_step, wait_for_url, wait_until_hatched,
 };
 
 checks![
@@ -102,16 +102,6 @@ fn follow_first_lesson(mut page: Page, lab: &'static Lab) {
     }
     page.wait_for("document.querySelector('.lesson-end')");
     page.finish();
-}
-
-/// Plays the first frames of a transition or a solution, if there is one, and skips the rest.
-fn skip_transition(page: &mut Page) {
-    page.wait_for("document.querySelector('.lesson-nav')");
-    page.advance(100);
-    if app_data(page, "playing") == "true" {
-        page.key("Escape");
-    }
-    wait_for_lesson_text(page);
 }
 
 fn playground_has_the_paths_of_a_lab() {
