@@ -122,8 +122,8 @@ fn timed_trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
         let result = panic::catch_unwind(AssertUnwindSafe(test));
         let report = REPORT.take().unwrap_or_default().join("\n");
         if result.is_err() {
-            // The runner repeats this, but only after the last test.
-            eprintln!("\n{name} failed: {report}\n");
+            // The runner repeats this, but only after the last test. `cargo xtask test` shows marked lines at once.
+            eprintln!("\n! {name} failed: {}\n", report.replace('\n', "\n! "));
         }
         DURATIONS.lock().unwrap().push((start.elapsed(), name));
         result.map_err(|_| report.into())

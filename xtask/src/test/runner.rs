@@ -1,6 +1,6 @@
 //! Runs a step's commands with their output redirected to a log file.
 
-use std::io::Write;
+use std::io::{BufRead, BufReader, Seek, SeekFrom, Write};
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -14,6 +14,8 @@ use super::report::Tally;
 use crate::console::{self, Stopwatch};
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
+/// The interval at which a running step's log is searched for failures.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The thoroughness of a test run. Tests read it from `FAULTSCOPE_TIER`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,17 +65,26 @@ impl Runner {
         Ok(())
     }
 
-    /// Runs a command, printing a progress message every [`PROGRESS_INTERVAL`].
+    /// Runs a command. Prints its failures as they are logged, and a progress message every [`PROGRESS_INTERVAL`].
     pub(super) fn run(&self, command: &mut Command) -> Result<()> {
         self.configure(command)?;
         let stopwatch = Stopwatch::start();
         let step = self.log.file_stem().unwrap_or_default().display();
+        let mut log = BufReader::new(fs::File::open(&self.log)?);
+        log.seek(SeekFrom::End(0))?;
         thread::scope(|scope| {
             // Dropping the sender ends the progress thread.
             let (_running, finished) = channel::<()>();
             scope.spawn(move || {
-                while finished.recv_timeout(PROGRESS_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                    eprintln!("    {step}: running for {}", stopwatch.format_elapsed());
+                let (mut line, mut next_progress) = (Vec::new(), PROGRESS_INTERVAL);
+                while finished.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                    for failure in read_failures(&mut log, &mut line) {
+                        eprintln!("    {step}: {failure}");
+                    }
+                    if stopwatch.elapsed() >= next_progress {
+                        next_progress += PROGRESS_INTERVAL;
+                        eprintln!("    {step}: running for {}", stopwatch.format_elapsed());
+                    }
                 }
             });
             console::run(command)
@@ -93,9 +104,32 @@ impl Runner {
     }
 }
 
+/// Reads the complete lines that `log` has gained, and returns those that name a failed test or that the browser tests
+/// mark as its reason. `line` keeps an incomplete line for the next call.
+fn read_failures(log: &mut impl BufRead, line: &mut Vec<u8>) -> Vec<String> {
+    let mut failures = Vec::new();
+    // A read error is reported when the whole log is read, at the end of the step.
+    while log.read_until(b'\n', line).is_ok() && line.ends_with(b"\n") {
+        let text = String::from_utf8_lossy(line).trim_end().to_owned();
+        if text.starts_with("! ") || text.ends_with("... FAILED") {
+            failures.push(text);
+        }
+        line.clear();
+    }
+    failures
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn finds_failures_in_a_growing_log() {
+        let mut line = Vec::new();
+        let mut read = |text: &str| read_failures(&mut text.as_bytes(), &mut line);
+        assert_eq!(read("test a ... ok\n! b failed: no canvas\ntest b ... FAI"), ["! b failed: no canvas"]);
+        assert_eq!(read("LED\ntest c ... ok\n"), ["test b ... FAILED"]);
+    }
 
     #[test]
     fn logs_output_and_reports_failures() {
