@@ -73,7 +73,7 @@ fn assert_frame_matches_diagram(lab: &Lab, link: &str, view: View) {
     let lang = if view.language == Language::Chinese { Lang::Zh } else { Lang::En };
     assert!(label.as_str().unwrap().contains(lab.title.get(lang)), "{link}: {label}");
     page.eval("release('module', 'lessons')");
-    page.wait_for(
+    page.fast_forward_until(
         "document.querySelector('canvas[data-painted]') && !document.querySelector('.first-frame')",
     );
     assert_eq!(page.eval(LIVE_TEXTS_JS), texts, "{link}");
@@ -104,7 +104,7 @@ fn featured_frames_stay_until_previews_are_painted() {
     page.wait_for_app();
     assert_eq!(page.eval(FRAME_TEXTS_JS), texts);
     page.eval("release('previews')");
-    page.wait_for("!document.querySelector('.first-frame')");
+    page.fast_forward_until("!document.querySelector('.first-frame')");
     assert_eq!(page.eval(LIVE_TEXTS_JS), texts);
     page.finish();
 }
