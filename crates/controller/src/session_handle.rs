@@ -30,7 +30,7 @@ impl SessionHandle {
         self.session.borrow()
     }
 
-    /// Mutates the session. Panels do not re-render until [`SessionHandle::mark_changed`] is called.
+    /// Mutates the session. Panels do not re-render until `mark_changed` is called.
     pub fn write<R>(&self, mutate: impl FnOnce(&mut Session) -> R) -> R {
         mutate(&mut self.session.borrow_mut())
     }

@@ -238,7 +238,7 @@ fn violation_marks(session: &Session, scale: &Scale, lang: Lang) -> Vec<Timeline
 }
 
 /// Returns each column's message count relative to the maximum, from 0 to 1. Columns with more than
-/// [`SAMPLES_PER_COLUMN`] steps are sampled.
+/// `SAMPLES_PER_COLUMN` steps are sampled.
 pub fn density(session: &Session, scale: &Scale) -> Vec<f64> {
     let mut rest = session.run().index();
     let columns: Vec<f64> = (1..=(scale.width / COLUMN_WIDTH_PX).ceil() as usize)
