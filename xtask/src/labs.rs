@@ -147,7 +147,7 @@ impl Cli {
     /// Builds the CLI that the tests use.
     pub(crate) fn build() -> Result<Self> {
         // Building the CLI through its test resolves features as all tests do, so the labs are compiled once.
-        let mut cargo = workspace::cargo_native("test");
+        let mut cargo = workspace::cargo_test();
         workspace::build_executable(cargo.args(["--no-run", "--test", "command"]), "faultscope", &[])
             .map(Self)
     }

@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use serde::Deserialize;
 
-use crate::{console, tools};
+use crate::console;
 
 /// The package of the web app, which is built only for WebAssembly.
 pub(crate) const PAGE_PACKAGE: &str = "faultscope";
@@ -39,14 +39,10 @@ pub(crate) fn cargo() -> Command {
     command
 }
 
-/// Returns a Cargo command for the packages that the native and browser tests need: all but the page and the build
-/// tools. All such commands select the same packages, so that they share compiled dependencies.
-pub(crate) fn cargo_native(subcommand: &str) -> Command {
+/// Returns `cargo test` for every package except the page and the build tools. See `.cargo/config.toml`.
+pub(crate) fn cargo_test() -> Command {
     let mut command = cargo();
-    command.args([subcommand, "--workspace"]);
-    for package in tools::PACKAGES.into_iter().chain([PAGE_PACKAGE]) {
-        command.args(["--exclude", package]);
-    }
+    command.arg("test-native");
     command
 }
 

@@ -13,7 +13,7 @@ use super::runner::{Runner, Tier};
 use crate::chromium;
 use crate::console::Stopwatch;
 use crate::tools::{self, WASM_TARGET, ensure_wasm_target};
-use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_native};
+use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 /// Selects every package except the page.
@@ -126,11 +126,11 @@ impl Step {
                 let targets = ["--all-targets", "--test", "browser"];
                 runner.run(cargo().arg("clippy").args(FOR_HOST).args(targets).args(DENY_WARNINGS))
             }
-            Self::Native => runner.run_tests(cargo_native("test").args(["--tests", "--no-fail-fast"])),
+            Self::Native => runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast"])),
             Self::Tools => runner.run_tests(&mut tools::test_command()),
             Self::LintWasm => runner.run(cargo().arg("clippy").args(FOR_WASM).args(DENY_WARNINGS)),
             Self::Docs => {
-                let examples = runner.run_tests(cargo_native("test").args(["--doc", "--no-fail-fast"]));
+                let examples = runner.run_tests(cargo_test().args(["--doc", "--no-fail-fast"]));
                 for selection in [&FOR_HOST[..], &FOR_WASM[..]] {
                     let mut rustdoc = cargo();
                     rustdoc.args(["doc", "--no-deps", "--document-private-items"]).args(selection);
@@ -166,7 +166,7 @@ impl Step {
 
 /// Returns the browser test command, installing Chromium if necessary.
 pub(crate) fn browser_test_command() -> Result<Command> {
-    let mut command = cargo_native("test");
+    let mut command = cargo_test();
     command.args(["--test", "browser"]).env("CHROME", chromium::ensure_installed()?);
     Ok(command)
 }

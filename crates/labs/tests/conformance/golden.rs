@@ -2,7 +2,7 @@
 //!
 //! Each line of `tests/golden/LAB.txt` holds a run's fingerprint, digests of its English log, Chinese log,
 //! node states and diagrams, and its run spec. To update the files, run
-//! `cargo test --workspace --test conformance golden::` with one of:
+//! `cargo test-native --test conformance golden::` with one of:
 //!
 //! - `UPDATE_GOLDEN=1`, which accepts changed logs and diagrams, and adds runs for new variants.
 //! - `UPDATE_GOLDEN=behavior`, which also accepts changed fingerprints and states. Existing links then replay

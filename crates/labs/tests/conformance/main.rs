@@ -1,6 +1,6 @@
 //! Conformance tests: lab-independent checks that every lab and variant in the catalogue must pass.
 //!
-//! Tests are named `module::check::lab`, so `cargo test --workspace --test conformance ::raft` checks one lab.
+//! Tests are named `module::check::lab`, so `cargo test-native --test conformance ::raft` checks one lab.
 //! `FAULTSCOPE_TIER` sets the number of seeds and samples. A failure prints its run spec, which opens in the
 //! web app and the CLI.
 
