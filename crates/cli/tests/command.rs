@@ -277,6 +277,18 @@ fn check_finds_reproducible_counterexample() {
     assert_eq!(verdict["finding"], violated["shortest"]["finding"], "{link}");
 }
 
+#[test]
+fn run_reaches_a_cursor_beyond_its_default_end() {
+    let steps = |link: &str| {
+        let summary: Value = serde_json::from_str(&stdout_of(&["run", link, "--json"])).expect("JSON");
+        summary["steps"].as_u64().expect("a step count")
+    };
+    let (lab, variant) = find_variant("right");
+    let link = format!("{lab}:{variant};r1;s1");
+    let cursor = steps(&link) + 100;
+    assert!(steps(&format!("{link};t{cursor}")) >= cursor);
+}
+
 /// Each cause comes with a run that lacks it, in which the property holds.
 #[test]
 fn why_reports_verifiable_causes() {

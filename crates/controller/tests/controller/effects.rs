@@ -1,11 +1,13 @@
-//! The effects that the controller derives: URL updates, panel refreshes and frame requests.
+//! The effects that the controller derives: URL updates, panel refreshes, frame requests and announcements.
 
 use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::{Effect, Input};
 use faultscope_core::NodeId;
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Breakpoint;
 use faultscope_labs::LABS;
+use faultscope_sim::{MonitorStatus, PropertyKind};
 
 use super::driver::{Page, link_at};
 
@@ -111,4 +113,24 @@ fn independent_comparison_follows_undo_and_redo() {
         page.send(intent);
         assert_eq!(action_count(&page), expected);
     }
+}
+
+#[test]
+fn violation_is_announced_in_a_sentence_of_its_own() {
+    let counterexample = LABS[0].variants.iter().find_map(|variant| match variant.info().correctness {
+        Correctness::Naive { broken_by, .. } => Some(broken_by),
+        _ => None,
+    });
+    let run = counterexample.unwrap();
+    let mut session = faultscope_labs::open(run).unwrap();
+    session.play_ahead(10_000_000, 50_000);
+    let step = session.properties().iter().find_map(|property| match property.status {
+        MonitorStatus::Triggered { step, .. } if property.kind == PropertyKind::Always => Some(step),
+        _ => None,
+    });
+    let mut page = Page::open(&format!("{run};t{}", step.unwrap() - 1));
+    page.key("ArrowRight");
+    page.settle();
+    let text = page.controller.live_region().text();
+    assert!(text.contains(". Violation: "), "{text}");
 }

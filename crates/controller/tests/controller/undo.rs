@@ -5,6 +5,7 @@ use faultscope_controller::intent::{Intent, Selection};
 use faultscope_core::NodeId;
 use faultscope_framework::run::session::RandomFaults;
 use faultscope_labs::LABS;
+use faultscope_sim::Action;
 
 use super::driver::{Page, link_at};
 
@@ -71,4 +72,14 @@ fn consecutive_nudges_are_one_undo_step_but_drags_are_not() {
         page.key("u");
         assert_eq!(page.session().node_positions(), expected);
     }
+}
+
+#[test]
+fn direct_control_is_one_undo_step() {
+    let mut page = Page::open(&link_at(LABS[0], 60));
+    let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
+    page.send(Intent::ActAndPlay(vec![crash(1), crash(2)]));
+    assert_eq!(page.session().run().actions().len(), 2);
+    page.send(Intent::Undo);
+    assert!(page.session().run().actions().is_empty(), "{}", page.url());
 }
