@@ -8,6 +8,16 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
 {
   let initialState;
 
+  // The latest pointer events, which tell a missed element from a gesture that the browser did not take for a click.
+  const inputs = [];
+  for (const type of ['pointerdown', 'pointerup', 'pointercancel', 'contextmenu', 'click']) {
+    addEventListener(type, ({ target, clientX, clientY, timeStamp }) => {
+      const element = `${target.localName}.${target.getAttribute?.('class') ?? ''}`;
+      inputs.push(`${type} on ${element} at ${Math.round(clientX)},${Math.round(clientY)}, ${Math.round(timeStamp)} ms`);
+      if (inputs.length > 6) inputs.shift();
+    }, { capture: true, passive: true });
+  }
+
   // Summarises the state that outlives a lab page: storage, and the globals that tests define.
   const sharedState = () => JSON.stringify([
     localStorage, sessionStorage, Object.keys(window).filter((name) => !name.startsWith('faultscope')),
@@ -54,6 +64,7 @@ try { localStorage.setItem('faultscope.whole', 'yes'); } catch { /* This frame h
         sheet: document.querySelector('.sheet')?.className,
         messages: text('.notice, [role=alert]').join(' | '),
         focus: document.activeElement?.cloneNode().outerHTML.slice(0, 200),
+        inputs: inputs.join('; '),
         'the condition threw': this.lastError,
       }).filter(([, value]) => value).map(([name, value]) => `  ${name}: ${value}`).join('\n');
     },

@@ -505,12 +505,14 @@ impl Page {
     fn element_center(&mut self, selector: &str) -> (f64, f64) {
         let quoted = Value::from(selector);
         self.wait_for(&format!("harness.isAtRest(document.querySelector({quoted}))"));
-        // A pending resize could otherwise move the element from under the pointer.
+        let scroll = "scrollIntoView({ block: 'center', inline: 'center', behavior: 'instant' })";
+        self.eval(&format!("void document.querySelector({quoted}).{scroll}"));
+        // A pending resize or scroll could otherwise move the element from under the pointer.
         self.settle();
         let point = self.eval(&format!(
             "(() => {{
                 const element = document.querySelector({quoted});
-                element.scrollIntoView({{ block: 'center', inline: 'center', behavior: 'instant' }});
+                element.{scroll};
                 const box = element.getBoundingClientRect();
                 const x = box.x + box.width / 2, y = box.y + box.height / 2;
                 const top = document.elementFromPoint(x, y);
