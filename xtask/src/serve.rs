@@ -65,7 +65,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         |app: &CompiledApp, cli: Receiver<Result<Cli>>, published: &mut Option<GeneratedContent>| {
             with_progress(
                 "building the course, glossary, search index, posters and playground",
-                "1 min at first",
+                "2 min at first",
                 || {
                     let generated =
                         Some(GeneratedContent::load(&cli.recv().context("building the CLI panicked")??)?);
