@@ -383,7 +383,10 @@ pub(crate) struct LessonArgs {
     /// Output format.
     #[arg(long, value_enum, default_value_t = LessonFormat::Text)]
     pub(crate) format: LessonFormat,
-    /// Size of the animation's diagram in pixels (default: 760x520).
+    /// Include the answers and solutions in a handout.
+    #[arg(long)]
+    pub(crate) answers: bool,
+    /// Size of the diagram in pixels (default: 760x520).
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
     pub(crate) size: Option<(u32, u32)>,
     /// Colour theme for the animation.
@@ -400,6 +403,8 @@ pub(crate) enum LessonFormat {
     Text,
     /// Animated SVG with the lesson's text as captions.
     Animation,
+    /// Printable HTML file with each step's frame beside its text.
+    Handout,
     /// URL fragment that carries the lesson.
     Link,
 }

@@ -7,8 +7,8 @@ use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::cli_tool;
 use faultscope_framework::lab::i18n::{Lang, closest_match};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question};
+use faultscope_framework::render::export::{self, Answers};
+use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
@@ -26,6 +26,9 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
     {
         let suggestion = format_invocation(&["lesson".to_owned(), format!("{lab}/{id}")]);
         return Err(CliError::Input(format!("unknown lesson “{lab}”; did you mean {suggestion}?")));
+    }
+    if args.answers && args.format != LessonFormat::Handout {
+        return Err(CliError::Input("--answers applies only to --format handout".to_owned()));
     }
     let mut embeds = Vec::new();
     for name in &args.lessons {
@@ -62,7 +65,7 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
     Ok(outcome)
 }
 
-/// Prints a lesson's animation or link, unless one of its claims fails.
+/// Prints a lesson's animation, handout or link, unless one of its claims fails.
 fn print_export(
     name: &str,
     source: &str,
@@ -76,6 +79,11 @@ fn print_export(
     }
     if args.format == LessonFormat::Link {
         writeln!(out, "#{}", lesson_link::join(&lesson.run.to_string(), source.trim_start()))?;
+    } else if args.format == LessonFormat::Handout {
+        let answers = if args.answers { Answers::Included } else { Answers::Omitted };
+        let html =
+            export::lesson_handout(lab, &lesson, &render_options(args.size, args.lang.into()), answers);
+        out.write_all(html.map_err(|error| input_error(name, &error))?.as_bytes())?;
     } else {
         let options = render_options(args.size, args.lang.into());
         let svg = export::lesson_animation(lab, &lesson, &options, args.theme.into());
@@ -94,6 +102,12 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
         match player.next(&mut session) {
             Ok(true) => print_step(&player, &session, lang, out)?,
             Ok(false) => {
+                for line in &lesson.recap {
+                    writeln!(out, "\n{}", player.interpolate(line, lang))?;
+                }
+                for numeral in unchecked_numerals(source) {
+                    eprintln!("faultscope: warning: {name}: {}", numeral.message(lang));
+                }
                 if let Some(warning) =
                     assumptions::summarize(&assumptions::violations(&session, session.now_us()), lang)
                 {
@@ -168,7 +182,10 @@ fn print_step(player: &Player, session: &Session, lang: Lang, out: &mut dyn Writ
         let allowed = if allowed.is_empty() { "undo only".to_owned() } else { allowed.join(", ") };
         writeln!(out, "   goal within {}; allowed: {allowed}", format_seconds(goal.within_us))?;
         if let Some(explanation) = &goal.explanation {
-            writeln!(out, "     {}", player.interpolate(explanation, lang))?;
+            // `verify_goal` reports a solution that fails.
+            if let Ok(solved) = player.solved_session(session) {
+                writeln!(out, "     {}", player.fill(explanation, lang, &solved, &[]))?;
+            }
         }
     }
     Ok(())

@@ -420,7 +420,7 @@ fn push_number(out: &mut String, value: f64) {
 
 /// Appends text escaped for content or an attribute. Tabs and line breaks become character references, and
 /// characters that XML forbids become U+FFFD.
-fn push_escaped(out: &mut String, content: &str) {
+pub fn push_escaped(out: &mut String, content: &str) {
     for character in content.chars() {
         match character {
             '&' => out.push_str("&amp;"),

@@ -137,7 +137,7 @@ impl Assignment {
     /// in microseconds.
     fn play_to_goal(&self, run: &mut Run) -> Option<u64> {
         let end_us = self.start.now_us().saturating_add(self.player.goal()?.within_us);
-        let mut matcher = PredicateMatcher::new(self.condition.as_ref()?, self.start.variant());
+        let mut matcher = PredicateMatcher::new(self.condition.as_ref()?, &self.start);
         run.play_until(u64::MAX, self.start.step().saturating_sub(run.len()));
         let mut reached_us = matcher.holds(run.head(), None).map(|_| run.head().world.now_us());
         let mut remaining = MAX_UNTIL_STEPS;

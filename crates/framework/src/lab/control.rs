@@ -78,6 +78,14 @@ impl Control {
         Self::button(strings::CONTROL_HEAL, network.into_iter().chain(nodes))
     }
 
+    /// Returns the key of the setting that a slider or text field changes.
+    pub const fn setting_key(&self) -> Option<&'static str> {
+        match self.kind {
+            ControlKind::Slider { key, .. } | ControlKind::TextField(key) => Some(key),
+            ControlKind::Button(_) => None,
+        }
+    }
+
     /// Returns whether this is the *Heal* button.
     pub fn is_heal(&self) -> bool {
         self.label == strings::CONTROL_HEAL

@@ -110,6 +110,18 @@ pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
     filled
 }
 
+/// Joins items into a list in prose: `a, b and c`.
+pub fn format_list(items: &[String], lang: Lang) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [others @ .., last] => {
+            let others = others.join(strings::LIST_SEPARATOR.get(lang));
+            strings::LIST_END.fill(lang, &[("others", &others), ("last", last)])
+        }
+    }
+}
+
 /// Truncates user input and replaces control characters, for quoting in an error message.
 pub fn excerpt(text: &str) -> String {
     const MAX_CHARS: usize = 24;

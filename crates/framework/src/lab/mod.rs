@@ -574,6 +574,9 @@ pub trait Variant: Sync {
     /// See [`LabView::partial_state`].
     fn partial_state(&self, node: &Node, key: &str) -> Map<String, Value>;
 
+    /// See [`LabView::summary`].
+    fn summary(&self, state: &SimState, settings: &Settings) -> Map<String, Value>;
+
     /// Returns a short label for a message, such as `AppendEntries T2`. `verbose` allows the unabbreviated
     /// name.
     fn describe_message(&self, body: &Payload, verbose: bool) -> String;

@@ -160,6 +160,10 @@ impl<M> VariantRow<M> {
     }
 }
 
+fn recorded_history<H: 'static>(state: &SimState) -> Option<&H> {
+    state.recorder.as_ref()?.history().downcast_ref()
+}
+
 impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     fn info(&self) -> &'static VariantInfo {
         self.info
@@ -270,8 +274,12 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
 
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>) {
         let empty = M::History::default();
-        let history = state.recorder.as_ref().and_then(|recorder| recorder.history().downcast_ref());
-        self.model.draw((&state.world).into(), history.unwrap_or(&empty), diagram);
+        self.model.draw((&state.world).into(), recorded_history(state).unwrap_or(&empty), diagram);
+    }
+
+    fn summary(&self, state: &SimState, settings: &Settings) -> Map<String, Value> {
+        let empty = M::History::default();
+        self.model.summary((&state.world).into(), recorded_history(state).unwrap_or(&empty), settings)
     }
 
     fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle {

@@ -72,6 +72,19 @@ pub trait LabView: LabModel {
         (Self::STATE)(node)
     }
 
+    /// Returns figures of the whole run, such as the number of keys that have moved. A lesson prints one as
+    /// `{run.KEY}` and tests it as `run.KEY`. Compute them with the functions that [`LabView::draw`] uses, so that
+    /// text and picture agree. Every key must be present in every state; use `null` for no value.
+    fn summary(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        history: &Self::History,
+        settings: &Settings,
+    ) -> Map<String, Value> {
+        let _ = (world, history, settings);
+        Map::new()
+    }
+
     /// Returns the on-call console, built from the data that one node has received, if the lab has one.
     fn console(&self, world: TypedWorld<'_, Self::Machine>, lang: Lang) -> Option<OnCallConsole> {
         let _ = (world, lang);

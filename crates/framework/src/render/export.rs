@@ -19,9 +19,10 @@
 //! clock that it carried.
 //!
 //! [`shiviz()`] and [`mermaid()`] target other tools. [`diagram_svg`], [`spacetime()`] and [`animation()`] produce
-//! SVG. [`run_file`] saves the run for [`crate::run::import`].
+//! SVG, and [`lesson_handout`] HTML. [`run_file`] saves the run for [`crate::run::import`].
 
 mod animation;
+mod handout;
 mod mermaid;
 mod shiviz;
 
@@ -33,6 +34,7 @@ pub use animation::{
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::{Payload, Property, PropertyKind, REVISION, SentMessage, SimState, Step, StepKind};
+pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
 use serde_json::{Map, Value, json};
 pub use shiviz::{SHIVIZ_EXPRESSION, shiviz};

@@ -67,6 +67,10 @@
 //!   Playback slows down before the position that each directive reaches.
 //! - `as NAME`: binds the node that satisfied a predicate. Refer to it as `$NAME` in later predicates,
 //!   actions and node lists, and as `{NAME}` in text.
+//! - `{n1.term}`, `{L.log.len}`, `{run.KEY}`, `{count role = leader}` and `{time}` in text: values at the end of the
+//!   step. `constant 150` exempts a numeral that does not describe the run from [`unchecked_numerals`].
+//! - `control KEY`: shows the lab's slider or text field for this setting during the step.
+//! - `recap`: after the steps, a line of the summary that ends the lesson.
 //! - `ask`: a question with at least two options, exactly one marked `correct` and the others `wrong`, each
 //!   with an `explanation`.
 //! - `goal`: a task for the reader. `reach PREDICATE` is the target, `within TIME` the limit on virtual time
@@ -84,7 +88,9 @@
 
 mod draft;
 mod model;
+mod numerals;
 mod parser;
+mod placeholders;
 mod player;
 
 use faultscope_core::NodeId;
@@ -97,6 +103,7 @@ use crate::strings;
 
 pub use draft::{Caption, Draft};
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Question};
+pub use numerals::{UncheckedNumeral, unchecked_numerals};
 pub use player::Player;
 
 /// The maximum size of a lesson file, in bytes.
@@ -152,6 +159,10 @@ pub enum LessonErrorKind {
     UnknownProperty(String, Vec<&'static str>),
     /// A predicate uses the former name of a state key or value.
     RenamedField(RenamedField),
+    /// A placeholder names a field that has no value at the end of its step.
+    NoValue(String),
+    /// A setting that has no slider or text field, and the settings that have one.
+    UnknownControl(String, Vec<&'static str>),
     /// A name is given to a node that the run does not have.
     UnknownNode(NodeId),
     /// An action has a syntax error.
@@ -212,6 +223,10 @@ impl LessonErrorKind {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
             }
             Self::RenamedField(field) => field.message(lang),
+            Self::NoValue(key) => strings::LESSON_NO_VALUE.fill(lang, &[("key", key)]),
+            Self::UnknownControl(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_CONTROL, word, known, lang)
+            }
             Self::UnknownNode(node) => {
                 strings::LESSON_UNKNOWN_NODE.fill(lang, &[("node", &node.to_string())])
             }

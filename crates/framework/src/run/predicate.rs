@@ -7,6 +7,7 @@
 //! ```text
 //! n3.role = leader              a state field, with = != < <= > >=; `status` is up, paused, down or absent
 //! any.log.len >= 2              a path of keys, zero-based indices, `last` and `len`
+//! run.missing_keys = 0          a figure of the whole run; see [`LabView::summary`](crate::lab::view::LabView::summary)
 //! count role = leader >= 2      the number of servers whose field matches
 //! time >= 500ms                 virtual time in us, ms, s or bare microseconds
 //! idle                          nothing more happens without an action
@@ -24,16 +25,24 @@
 //!
 //! A trailing `as NAME` binds the node that satisfied the first condition.
 
+mod query;
+
 use std::cell::RefCell;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{MonitorStatus, Node, Payload, PropertyKind, SimState, Status, Step, StepKind, World};
 use serde_json::{Map, Value};
 
+pub(crate) use self::query::Query;
 use crate::lab::i18n::Lang;
+use crate::lab::schema::Settings;
 use crate::lab::units::parse_duration_us;
 use crate::lab::{Lab, Variant};
+use crate::run::session::Session;
 use crate::strings;
+
+/// The word that selects the lab's summary instead of a node.
+const RUN: &str = "run";
 
 /// A syntax error in a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -97,6 +106,7 @@ enum ConditionKind {
     Time(u64),
     Idle,
     Field { selector: NodeSelector, field: FieldTest },
+    Summary(FieldTest),
     Count { field: FieldTest, op: CompareOp, number: u64 },
     Note { name: String, at: NodeSelector },
     Message { event: MessageEvent, name: String, from: NodeSelector, to: NodeSelector },
@@ -175,7 +185,10 @@ pub const fn status_name(status: Status) -> Option<&'static str> {
 
 impl Condition {
     const fn reads_fields(&self) -> bool {
-        matches!(self.kind, ConditionKind::Field { .. } | ConditionKind::Count { .. })
+        matches!(
+            self.kind,
+            ConditionKind::Field { .. } | ConditionKind::Summary(_) | ConditionKind::Count { .. }
+        )
     }
 }
 
@@ -239,6 +252,7 @@ impl Predicate {
             ConditionKind::Message { from, to, .. } => [Some(*from), Some(*to)],
             ConditionKind::Time(_)
             | ConditionKind::Idle
+            | ConditionKind::Summary(_)
             | ConditionKind::Count { .. }
             | ConditionKind::Property { .. } => [None, None],
         });
@@ -251,6 +265,14 @@ impl Predicate {
     /// Returns the top-level key of each field that the predicate tests.
     pub fn fields(&self) -> impl Iterator<Item = &str> {
         self.field_tests().filter_map(|field| field.path.first().map(String::as_str))
+    }
+
+    /// Returns the top-level key of each figure of the lab's summary that the predicate tests.
+    pub(crate) fn summary_keys(&self) -> impl Iterator<Item = &str> {
+        self.conditions.iter().filter_map(|condition| match &condition.kind {
+            ConditionKind::Summary(field) => field.path.first().map(String::as_str),
+            _ => None,
+        })
     }
 
     /// Returns the first key or value in the predicate that `lab` has renamed.
@@ -268,17 +290,17 @@ impl Predicate {
         })
     }
 
-    /// Evaluates the predicate in the state reached by `step`, if any.
+    /// Evaluates the predicate in a state of the session's run, which `step`, if any, reached.
     ///
     /// Returns `None` if it is false. Otherwise the inner option is the node that satisfied the first
     /// condition.
     pub fn holds(
         &self,
-        variant: &dyn Variant,
+        session: &Session,
         sim_state: &SimState,
         step: Option<&Step>,
     ) -> Option<Option<NodeId>> {
-        PredicateMatcher::new(self, variant).holds(sim_state, step)
+        PredicateMatcher::new(self, session).holds(sim_state, step)
     }
 }
 
@@ -287,14 +309,15 @@ impl Predicate {
 pub struct PredicateMatcher<'a> {
     predicate: &'a Predicate,
     variant: &'a dyn Variant,
+    settings: &'a Settings,
     /// Field test results as `(condition index, node, result)`.
     cache: Vec<(usize, NodeId, bool)>,
 }
 
 impl<'a> PredicateMatcher<'a> {
-    /// Creates a matcher with an empty cache.
-    pub fn new(predicate: &'a Predicate, variant: &'a dyn Variant) -> Self {
-        Self { predicate, variant, cache: Vec::new() }
+    /// Creates a matcher for runs with the session's variant and settings.
+    pub fn new(predicate: &'a Predicate, session: &'a Session) -> Self {
+        Self { predicate, variant: session.variant(), settings: session.settings(), cache: Vec::new() }
     }
 
     /// Evaluates like [`Predicate::holds`]. Must be called for consecutive steps.
@@ -311,8 +334,14 @@ impl<'a> PredicateMatcher<'a> {
         };
         for (condition_index, condition) in conditions(false).chain(conditions(true)) {
             let known = RefCell::new(std::mem::take(&mut self.cache));
-            let context =
-                EvalContext { variant: self.variant, sim_state, step, condition_index, cache: &known };
+            let context = EvalContext {
+                variant: self.variant,
+                settings: self.settings,
+                sim_state,
+                step,
+                condition_index,
+                cache: &known,
+            };
             let (holds, node) = context.evaluate(&condition.kind);
             self.cache = known.into_inner();
             if holds == condition.is_negated {
@@ -329,6 +358,7 @@ impl<'a> PredicateMatcher<'a> {
 /// The inputs for evaluating one condition.
 struct EvalContext<'a> {
     variant: &'a dyn Variant,
+    settings: &'a Settings,
     sim_state: &'a SimState,
     step: Option<&'a Step>,
     condition_index: usize,
@@ -341,6 +371,10 @@ impl EvalContext<'_> {
             ConditionKind::Time(at_us) => (self.sim_state.world.now_us() >= *at_us, None),
             ConditionKind::Idle => (self.world().is_quiescent(), None),
             ConditionKind::Field { selector, field } => self.field(*selector, field),
+            ConditionKind::Summary(field) => {
+                let value = value_at(&self.variant.summary(self.sim_state, self.settings), &field.path);
+                (value.is_some_and(|value| field.matches(&value)), None)
+            }
             ConditionKind::Count { field, op, number } => {
                 let count =
                     self.sim_state.world.servers().filter(|node| self.node_matches(node, field)).count()
@@ -588,6 +622,7 @@ fn parse_condition_kind(first: &Token, rest: &[Token]) -> Result<ConditionKind, 
         "due" => parse_property(PropertyTest::Due, rest),
         "seen" => parse_property(PropertyTest::Seen, rest),
         other => match other.split_once('.') {
+            Some((RUN, path)) if !first.is_quoted => Ok(ConditionKind::Summary(parse_field(path, rest)?)),
             Some((selector, path)) if !first.is_quoted => {
                 let selector = parse_selector(selector)?;
                 let field = parse_field(path, rest)?;
@@ -644,11 +679,15 @@ fn parse_field(path: &str, tokens: &[Token]) -> Result<FieldTest, ParsePredicate
     field_test(path, op, value)
 }
 
-fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParsePredicateError> {
-    let path: Vec<String> = path.split('.').map(str::to_owned).collect();
-    if path.iter().any(String::is_empty) {
-        return Err(ParsePredicateError::new(&path.join("."), "FIELD | FIELD.KEY"));
+fn parse_path(path: &str) -> Result<Vec<String>, ParsePredicateError> {
+    if path.split('.').any(str::is_empty) {
+        return Err(ParsePredicateError::new(path, "FIELD | FIELD.KEY"));
     }
+    Ok(path.split('.').map(str::to_owned).collect())
+}
+
+fn field_test(path: &str, op: &Token, value: &Token) -> Result<FieldTest, ParsePredicateError> {
+    let path = parse_path(path)?;
     let parsed = match value.text.as_str() {
         text if value.is_quoted => Value::from(text),
         "true" => Value::Bool(true),

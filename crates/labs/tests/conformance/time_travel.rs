@@ -287,11 +287,10 @@ fn run_until_stops_at_first_match(lab: &'static Lab) {
         for text in predicates {
             let predicate = session.parse_predicate(text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
             let mut runner = session.clone();
-            let mut held =
-                predicate.holds(runner.variant(), &runner.run().state_after(start), None).is_some();
+            let mut held = predicate.holds(&runner, &runner.run().state_after(start), None).is_some();
             let mut first = None;
             full_run.run().replay(start + 1, start + MAX_STEPS, |state, step| {
-                let holds = predicate.holds(full_run.variant(), state, Some(step)).is_some();
+                let holds = predicate.holds(&full_run, state, Some(step)).is_some();
                 if holds && !held && first.is_none() {
                     first = Some(step.number);
                 }

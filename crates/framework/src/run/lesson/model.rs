@@ -1,6 +1,5 @@
 //! The data types of a parsed lesson.
 
-use faultscope_core::NodeId;
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use super::{LessonError, LessonErrorKind, is_free_action};
@@ -20,10 +19,12 @@ pub struct Lesson {
     pub run: RunSpec,
     /// The steps, in order.
     pub steps: Vec<LessonStep>,
+    /// The lines of the summary that ends the lesson.
+    pub recap: Vec<LocalizedString>,
     /// The author's names for nodes.
     pub(super) node_names: Vec<NodeName>,
-    /// The nodes that the text refers to by id, as in `{n2}`.
-    pub(super) mentioned_nodes: Vec<NodeId>,
+    /// The text between each pair of braces in the file, without repetitions.
+    pub(super) placeholders: Vec<String>,
     pub(super) run_line: usize,
 }
 
@@ -57,9 +58,23 @@ pub struct LessonStep {
     pub pace: Pace,
     /// Whether the diagram is hidden until the goal is reached.
     pub hides_diagram: bool,
+    /// The keys of the settings whose sliders or text fields the reader may use during the step.
+    pub controls: Vec<String>,
     pub(super) directives: Vec<Directive>,
     pub(super) highlighted_nodes: Vec<String>,
     pub(super) masked: Vec<String>,
+}
+
+impl LessonStep {
+    /// Returns the narration and every text of the question.
+    pub(super) fn texts(&self) -> Vec<&LocalizedString> {
+        let mut texts = vec![&self.narration];
+        if let Some(question) = &self.question {
+            texts.push(&question.text);
+            texts.extend(question.options.iter().flat_map(|option| [&option.text, &option.explanation]));
+        }
+        texts
+    }
 }
 
 /// An `until`, `do` or `assert` line. It is kept as source text because names are bound only during playback.

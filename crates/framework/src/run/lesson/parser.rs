@@ -140,21 +140,23 @@ impl Lesson {
         }
         let (mut id, mut title, mut run, mut steps) = (None, None, None, Vec::new());
         let mut bindings = Bindings::default();
-        let mut node_names = Vec::new();
+        let (mut node_names, mut recap) = (Vec::new(), Vec::new());
         let entries = faultscope_i18n::parse(text.trim_start_matches('\u{feff}'));
-        for entry in entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))? {
+        let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
+        for entry in &entries {
             match canonical(entry.keyword) {
-                "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), &entry)?,
-                "title" => set_once(&mut title, parse_translations(&entry, entry.rest)?, &entry)?,
-                "name" => node_names.push(parse_node_name(&entry, &node_names)?),
+                "lesson" => set_once(&mut id, entry.expect_argument("lesson ID")?.to_owned(), entry)?,
+                "title" => set_once(&mut title, parse_translations(entry, entry.rest)?, entry)?,
+                "name" => node_names.push(parse_node_name(entry, &node_names)?),
                 "run" => {
                     let source = entry.expect_argument("run LAB:VARIANT;…")?;
                     let text = source.trim_start_matches('#').parse().map_err(OpenError::Syntax);
                     let text = text.map_err(|error| entry.error(LessonErrorKind::Run(error)))?;
-                    set_once(&mut run, (text, entry.line), &entry)?;
+                    set_once(&mut run, (text, entry.line), entry)?;
                 }
-                "step" => steps.push(parse_step(&entry, &mut bindings)?),
-                _ => return Err(entry.unknown_keyword(&["lesson", "title", "run", "name", "step"])),
+                "step" => steps.push(parse_step(entry, &mut bindings)?),
+                "recap" => recap.push(parse_translations(entry, entry.rest)?),
+                _ => return Err(entry.unknown_keyword(&["lesson", "title", "run", "name", "step", "recap"])),
             }
         }
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
@@ -163,10 +165,19 @@ impl Lesson {
             return Err(missing("step"));
         }
         let (id, title) = (id.unwrap_or_else(|| DEFAULT_ID.to_owned()), title.unwrap_or_default());
-        let mentioned_nodes =
-            text.split('{').filter_map(|part| part.split_once('}')?.0.parse().ok()).collect();
-        Ok(Self { id, title, run, steps, node_names, mentioned_nodes, run_line })
+        let mut placeholders = Vec::new();
+        for key in entries.iter().flat_map(placeholder_keys) {
+            if !placeholders.contains(&key) {
+                placeholders.push(key);
+            }
+        }
+        Ok(Self { id, title, run, steps, recap, node_names, placeholders, run_line })
     }
+}
+
+/// Returns the keys of the placeholders in a block. A key may span a line break, so this reads the joined lines.
+fn placeholder_keys(block: &Entry<'_>) -> Vec<String> {
+    super::placeholders::keys(&block.text()).map(str::to_owned).collect()
 }
 
 fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, LessonError> {
@@ -178,6 +189,8 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
         "mask",
         "pace",
         "hide-diagram",
+        "control",
+        "constant",
         "text:",
         "en:",
         "zh:",
@@ -203,6 +216,12 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
                 entry.expect_no_argument()?;
                 step.hides_diagram = true;
             }
+            "control" => {
+                step.controls
+                    .extend(entry.expect_argument("control KEY")?.split_whitespace().map(str::to_owned));
+            }
+            // Only `unchecked_numerals` reads constants.
+            "constant" => _ = entry.expect_argument("constant NUMBER")?,
             "ask" => set_once(&mut step.question, parse_question(entry)?, entry)?,
             "goal" => set_once(&mut step.goal, parse_goal(entry, bindings)?, entry)?,
             _ => return Err(entry.unknown_keyword(KEYWORDS)),

@@ -7,12 +7,14 @@ use faultscope_sim::{ActionTime, RunSpec, ScheduledAction, SimState};
 
 use super::model::{Directive, DirectiveKind, Goal, GoalStatus, Lesson, LessonStep, Question};
 use super::parser::{parse_predicate, resolve_node};
+use super::placeholders::{self, Placeholder};
 use super::{LessonError, LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US, is_free_action};
 use crate::lab::Lab;
+use crate::lab::control::Control;
 use crate::lab::i18n::{Lang, LocalizedString};
 use crate::run::playback::{CursorTransition, Pace};
 use crate::run::predicate::{Predicate, PredicateMatcher};
-use crate::run::session::{CursorPosition, Session, push_name};
+use crate::run::session::{CursorPosition, Session};
 
 /// The number of steps replayed at a time.
 const CHUNK_STEPS: u64 = 256;
@@ -25,26 +27,31 @@ struct Checkpoint {
     /// The earliest time for the reader's actions. Any position up to the end of booting counts as the start.
     earliest_action: ActionTime,
     bindings: Vec<(String, NodeId)>,
-    /// The name of each bound node, in the order of `bindings`.
-    names: Vec<LocalizedString>,
+    /// The text of each placeholder that has one here.
+    values: Vec<(String, LocalizedString)>,
     /// The cursor after each of the step's directives. The last is the step's position.
     waypoints: Vec<CursorPosition>,
 }
 
 impl Checkpoint {
-    fn new(session: &Session, bindings: Vec<(String, NodeId)>, waypoints: Vec<CursorPosition>) -> Self {
+    fn new(
+        lesson: &Lesson,
+        session: &Session,
+        bindings: Vec<(String, NodeId)>,
+        waypoints: Vec<CursorPosition>,
+    ) -> Self {
         let at_us = session.now_us();
         let earliest_action = if session.step() <= session.boot_steps() {
             ActionTime::default()
         } else {
             ActionTime { at_us, after_steps: session.world().steps_at(at_us) }
         };
-        let name = |&(_, node): &(String, NodeId)| LocalizedString {
-            en: session.node_name(node, Lang::En),
-            zh: session.node_name(node, Lang::Zh),
+        let value = |key: &String| {
+            let text = |lang| Placeholder::evaluate(key, session, &bindings, lang).into_text(lang);
+            Some((key.clone(), LocalizedString { en: text(Lang::En)?, zh: text(Lang::Zh)? }))
         };
         Self {
-            names: bindings.iter().map(name).collect(),
+            values: lesson.placeholders.iter().filter_map(value).collect(),
             run: session.spec_without_cursor(),
             position: session.cursor_position(),
             earliest_action,
@@ -74,6 +81,7 @@ impl Player {
         let mut session = Session::open(lab, &lesson.run).map_err(|error| lesson.run_error(error))?;
         for step in &lesson.steps {
             check_predicates(step, &session)?;
+            check_controls(step, &session)?;
         }
         let config = session.run().config();
         // A server that joins later is not among the nodes that boot.
@@ -93,8 +101,7 @@ impl Player {
             let [en, zh] = [Lang::En, Lang::Zh].map(|lang| lab.title.get(lang).to_owned());
             lesson.title = LocalizedString { en, zh };
         }
-        let bindings = lesson.mentioned_nodes.iter().map(|node| (node.to_string(), *node)).collect();
-        let start = Checkpoint::new(&session, bindings, Vec::new());
+        let start = Checkpoint::new(&lesson, &session, Vec::new(), Vec::new());
         Ok((
             session,
             Self { lesson: Arc::new(lesson), checkpoints: vec![start], solution_actions: Vec::new() },
@@ -134,7 +141,8 @@ impl Player {
             execute_directive(directive, session, &mut bindings)?;
             waypoints.push(session.cursor_position());
         }
-        self.checkpoints.push(Checkpoint::new(session, bindings, waypoints));
+        check_placeholders(step, session, &bindings)?;
+        self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, waypoints));
         Ok(true)
     }
 
@@ -200,22 +208,25 @@ impl Player {
         self.interpolate(self.step().map_or(&self.lesson.title, |step| &step.narration), lang)
     }
 
-    /// Substitutes the names of bound nodes, such as "Bank A", into a narration, question or option.
+    /// Fills the placeholders in one of the lesson's texts from the state at the end of the current step.
     pub fn interpolate(&self, text: &LocalizedString, lang: Lang) -> String {
-        let names = self.checkpoints.last().map_or(&[][..], |checkpoint| &checkpoint.names);
-        let (mut filled, mut rest) = (String::new(), text.get(lang));
-        while let Some((before, after)) = rest.split_once('{') {
-            filled.push_str(before);
-            let (key, following) = after.split_once('}').unwrap_or_default();
-            rest = match self.bindings().iter().zip(names).rfind(|((bound, _), _)| bound == key) {
-                Some((_, name)) => push_name(&mut filled, name.get(lang), following),
-                None => {
-                    filled.push('{');
-                    after
-                }
-            };
-        }
-        join_units(&(filled + rest))
+        let values = self.checkpoints.last().map_or(&[][..], |checkpoint| &checkpoint.values);
+        let value = |key: &str| Some(values.iter().find(|(known, _)| known == key)?.1.get(lang).to_owned());
+        placeholders::fill(text.get(lang), &value)
+    }
+
+    /// Fills the placeholders in `text` from the state at the session's cursor. `extra_bindings` adds names for
+    /// nodes. A field that a crashed node has lost reads "unknown", and one that does not exist stays as written.
+    pub fn fill(
+        &self,
+        text: &LocalizedString,
+        lang: Lang,
+        session: &Session,
+        extra_bindings: &[(String, NodeId)],
+    ) -> String {
+        let bindings = [self.bindings(), extra_bindings].concat();
+        let value = |key: &str| Placeholder::evaluate(key, session, &bindings, lang).into_text(lang);
+        placeholders::fill(text.get(lang), &value)
     }
 
     /// Returns the nodes whose labels would reveal the answer to the current question.
@@ -366,6 +377,19 @@ impl Player {
         Some(solved.now_us().saturating_sub(from_us))
     }
 
+    /// Returns a copy of the session in which the current goal's solution, if there is a goal, has reached it.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the solution fails.
+    pub fn solved_session(&self, session: &Session) -> Result<Session, LessonError> {
+        let mut solved = session.fork();
+        self.restore(&mut solved)?;
+        if let Some(goal) = self.goal() {
+            self.play_solution(goal, &mut solved)?;
+        }
+        Ok(solved)
+    }
+
     /// Plays the solution until the goal is reached, and returns the waypoints.
     fn play_solution(&self, goal: &Goal, session: &mut Session) -> Result<Vec<CursorPosition>, LessonError> {
         let (mut bindings, mut waypoints) = (self.bindings().to_vec(), Vec::new());
@@ -430,6 +454,37 @@ fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonEr
     Ok(())
 }
 
+/// Rejects a `control` for which the lab has no slider or text field.
+fn check_controls(step: &LessonStep, session: &Session) -> Result<(), LessonError> {
+    for key in &step.controls {
+        let controls = session.variant().controls(session.world(), session.settings());
+        let known: Vec<&'static str> = controls.iter().filter_map(Control::setting_key).collect();
+        if !known.contains(&key.as_str()) {
+            return Err(LessonError::new(step.line, LessonErrorKind::UnknownControl(key.clone(), known)));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a placeholder in a step's narration or question that has no value at the session's cursor.
+fn check_placeholders(
+    step: &LessonStep,
+    session: &Session,
+    bindings: &[(String, NodeId)],
+) -> Result<(), LessonError> {
+    for key in
+        step.texts().into_iter().flat_map(|text| [&text.en, &text.zh]).flat_map(|it| placeholders::keys(it))
+    {
+        if matches!(
+            Placeholder::evaluate(key, session, bindings, Lang::En),
+            Placeholder::Lost | Placeholder::Unknown
+        ) {
+            return Err(LessonError::new(step.line, LessonErrorKind::NoValue(key.to_owned())));
+        }
+    }
+    Ok(())
+}
+
 fn execute_directive(
     directive: &Directive,
     session: &mut Session,
@@ -447,7 +502,7 @@ fn execute_directive(
         DirectiveKind::Assert => {
             let predicate = directive.predicate(bindings)?;
             let sim_state = session.run().state_after(session.step());
-            let held = predicate.holds(session.variant(), &sim_state, None);
+            let held = predicate.holds(session, &sim_state, None);
             let node = held.ok_or_else(|| {
                 to_error(LessonErrorKind::ClaimFails(directive.source.clone(), session.step()))
             })?;
@@ -484,7 +539,7 @@ fn play_until(session: &mut Session, predicate: &Predicate) -> Option<Option<Nod
         return has_arrived.then_some(None);
     }
     let (start, until_us) = (session.step(), session.now_us().saturating_add(MAX_UNTIL_US));
-    if let Some(node) = predicate.holds(session.variant(), &session.run().state_after(start), None) {
+    if let Some(node) = predicate.holds(session, &session.run().state_after(start), None) {
         return Some(node);
     }
     let mut from = start;
@@ -510,7 +565,7 @@ fn first_match(
     last: u64,
 ) -> Option<(u64, Option<NodeId>)> {
     let sim_state = session.run().state_after(start);
-    match predicate.holds(session.variant(), &sim_state, None) {
+    match predicate.holds(session, &sim_state, None) {
         Some(node) => Some((start, node)),
         None => next_match(session, predicate, start, last),
     }
@@ -524,7 +579,7 @@ fn next_match(
     last: u64,
 ) -> Option<(u64, Option<NodeId>)> {
     let mut found = None;
-    let mut matcher = PredicateMatcher::new(predicate, session.variant());
+    let mut matcher = PredicateMatcher::new(predicate, session);
     let mut first = from + 1;
     while found.is_none() && first <= last {
         let chunk_last = last.min(first + CHUNK_STEPS - 1);
@@ -538,30 +593,4 @@ fn next_match(
         first = chunk_last + 1;
     }
     found
-}
-
-/// Joins numbers to their units with non-breaking spaces.
-fn join_units(text: &str) -> String {
-    let is_unit = |word: &str| {
-        let end = word.find(|ch: char| !ch.is_alphabetic() && ch != '%').unwrap_or(word.len());
-        matches!(&word[..end], "%" | "µs" | "ms" | "s" | "KB" | "MB")
-    };
-    let mut joined = String::with_capacity(text.len());
-    for (index, word) in text.split(' ').enumerate() {
-        let follows_number = joined.ends_with(|ch: char| ch.is_ascii_digit()) && is_unit(word);
-        joined.extend((index > 0).then_some(if follows_number { '\u{a0}' } else { ' ' }));
-        joined.push_str(word);
-    }
-    joined
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn numbers_stay_joined_to_their_units() {
-        assert_eq!(join_units("39 % in 150 ms, or 11.3 s."), "39\u{a0}% in 150\u{a0}ms, or 11.3\u{a0}s.");
-        assert_eq!(join_units("3 servers  see n1 spread"), "3 servers  see n1 spread");
-    }
 }

@@ -94,9 +94,9 @@ impl ForwardSearch {
     pub fn new(session: &Session, stop: StopAt, max_steps: u64) -> Self {
         let has_held = match &stop {
             StopAt::Breakpoint(_) => false,
-            StopAt::Predicate(predicate) => PredicateMatcher::new(predicate, session.variant)
-                .holds(&session.active.cursor, None)
-                .is_some(),
+            StopAt::Predicate(predicate) => {
+                PredicateMatcher::new(predicate, session).holds(&session.active.cursor, None).is_some()
+            }
         };
         Self {
             stop,
@@ -160,7 +160,7 @@ impl ForwardSearch {
                 found.get_or_insert(step);
             }),
             StopAt::Predicate(predicate) => {
-                let mut matcher = PredicateMatcher::new(predicate, session.variant);
+                let mut matcher = PredicateMatcher::new(predicate, session);
                 session.run().replay(first, last, |sim_state, step| {
                     if found.is_none() {
                         let holds = matcher.holds(sim_state, Some(step)).is_some();
@@ -213,6 +213,10 @@ impl Session {
         }
         if let Some(field) = predicate.renamed_field(self.lab()) {
             return Err(PredicateError::RenamedField(field));
+        }
+        let summary = self.variant.summary(self.run().head(), self.settings());
+        if let Some(key) = predicate.summary_keys().find(|key| !summary.contains_key(*key)) {
+            return Err(PredicateError::UnknownField(key.to_owned(), summary.keys().cloned().collect()));
         }
         let fields = self.state_keys();
         let is_unknown = |key: &&str| !fields.is_empty() && fields.iter().all(|known| known != key);
