@@ -11,7 +11,9 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_labs::commit::LAB;
-use faultscope_protocol::commit::{Decision, Message, Note, ParticipantRecord, Reply, Stable, TransactionId};
+use faultscope_protocol::commit::{
+    Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
+};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
 use faultscope_testing::by_tier;
 use serde_json::Value;
@@ -323,6 +325,13 @@ fn acknowledgement_is_not_a_decision() {
         let reversed = report.properties.iter().find(|result| result.id == "ac2");
         assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);
     }
+}
+
+/// The compiler checks that every rule is described, but not the order in which the page lists them.
+#[test]
+fn rules_are_listed_in_protocol_order() {
+    let listed: Vec<&str> = LAB.rules.iter().map(|rule| rule.id).collect();
+    assert_eq!(listed, Rule::ALL);
 }
 
 #[test]
