@@ -208,9 +208,13 @@ fn animates_1000_nodes_and_2000_messages() {
         |index: usize| first.split(' ').nth(index).and_then(|text| text.parse::<u32>().ok()).unwrap();
     assert_eq!(number(1), 1_000, "{first}");
     assert!(number(3) >= 1_900, "{first}");
-    let start_ms = page.eval("harness.now()");
+    page.eval(
+        "(() => { const request = requestAnimationFrame;
+            window.frameCount = 0;
+            window.requestAnimationFrame = callback => request(time => { callback(time); frameCount++; }); })()",
+    );
     page.fast_forward_until(&format!("document.querySelector('.bench output').textContent !== {first:?}"));
-    let frames = page.eval(&format!("(harness.now() - {start_ms}) / 50")).as_u64().unwrap();
+    let frames = page.eval("frameCount").as_u64().unwrap();
     assert!(frames > 20, "only {frames} frames were rendered");
     println!("{}", read_report(&mut page).as_str().unwrap());
     let image = page.eval(

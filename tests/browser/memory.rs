@@ -45,9 +45,7 @@ fn play_round(page: &mut Page) {
 fn memory_stays_bounded_in_long_run() {
     let mut page = load_at(LABS[0], 60, View::DESKTOP);
     let mut sample_after = |rounds: usize| {
-        for round in 1..=rounds {
-            // Animating a round costs far more than simulating it, so only the sampled rounds are animated.
-            page.set_view(View { reduced_motion: round < rounds, ..View::DESKTOP });
+        for _ in 0..rounds {
             play_round(&mut page);
         }
         let steps = current_step(&mut page) as f64;

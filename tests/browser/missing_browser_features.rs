@@ -51,13 +51,20 @@ fn missing_worker_falls_back_to_main_thread() {
             page.eval(&format!("faultscope_request({{ fingerprint: {{ run: '{run}', steps: 100 }} }})"));
         assert!(actual.as_str().is_some_and(|actual| actual.starts_with("100 ")), "{actual}");
         page.key("s");
-        // The harness waits for work on the main thread to end, so keep the search short.
-        page.click("#search-states");
-        page.eval("document.activeElement.select()");
-        page.type_text("5000");
-        page.click(".sheet .btn-row .btn");
-        page.wait_for("document.querySelector('.sheet .found')");
-        page.wait_for("/[1-9]/.test(document.querySelector('.sheet .found').textContent)");
+        page.wait_for("document.querySelector('.sheet .btn-row .btn')");
+        // The harness would wait for the whole search to end, so one script starts it, sees its progress and stops it.
+        page.eval(
+            "new Promise(done => {
+                new MutationObserver((_, observer) => {
+                    if (!/[1-9]/.test(document.querySelector('.sheet .found')?.textContent ?? '')) return;
+                    observer.disconnect();
+                    document.querySelector('.sheet .close').click();
+                    done(true);
+                }).observe(document.body, { subtree: true, childList: true, characterData: true });
+                document.querySelector('.sheet .btn-row .btn').click();
+            })",
+        );
+        page.wait_for("!document.querySelector('.sheet')");
         page.finish();
     }
 }
