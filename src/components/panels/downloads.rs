@@ -2,11 +2,10 @@
 
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::downloads::{
-    ExportFormat, ExportOptions, diagram_frame, generate, parse_window,
+    ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_framework::render::export;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
@@ -67,45 +66,36 @@ pub(super) struct LessonDownloadsProps {
     pub lang: Lang,
 }
 
-/// Download buttons for a lesson's file and its animation.
+/// Download buttons for a lesson's file, animation and handouts.
 #[component]
 pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     let error_text = use_state(|| None::<String>);
     let lang = props.lang;
-    let button = |label: LocalizedText, extension: &'static str| {
+    let button = |format: LessonFormat| {
         let (props, error_text) = (props.clone(), error_text.setter());
         let onclick =
-            Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, extension).err()));
+            Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, format).err()));
         html! {
-            <button type="button" class="btn" data-lesson-export={extension} {onclick}>
-                { icon(Icon::File) }<span>{ label.get(lang) }</span>
+            <button type="button" class="btn" data-lesson-export={format.file_info().0} {onclick}>
+                { icon(Icon::File) }<span>{ format.label().get(lang) }</span>
             </button>
         }
     };
+    let formats =
+        LessonFormat::ALL.into_iter().filter(|&it| it != LessonFormat::Source || props.source.is_some());
     html! {
         <div class="lesson-downloads">
-            <div class="btn-row">
-                if props.source.is_some() { { button(strings::FILE_LESSON, "lesson") } }
-                { button(strings::FILE_LESSON_ANIMATION, "svg") }
-            </div>
+            <div class="btn-row">{ for formats.map(button) }</div>
             <p class="error-text" role="alert">{ (*error_text).clone() }</p>
         </div>
     }
 }
 
-fn download_lesson(props: &LessonDownloadsProps, extension: &str) -> Result<(), String> {
+fn download_lesson(props: &LessonDownloadsProps, format: LessonFormat) -> Result<(), String> {
     let LessonDownloadsProps { lesson, source, lang } = props;
-    let (media_type, text) = match source.clone().filter(|_| extension == "lesson") {
-        Some(source) => ("text/plain", source),
-        None => {
-            let lab =
-                faultscope_labs::catalogue::lab_of(&lesson.run).map_err(|error| error.message(*lang))?;
-            let theme = preferences::resolve_theme(preferences::theme());
-            let svg = export::lesson_animation(lab, lesson, &diagram_frame(*lang), theme);
-            ("image/svg+xml", svg.map_err(|error| error.message(*lang))?)
-        }
-    };
-    files::download_text(&format!("{}-{}.{extension}", lesson.run.lab, lesson.id), media_type, &text)
+    let theme = preferences::resolve_theme(preferences::theme());
+    let text = format.generate(lesson, source.as_deref().unwrap_or_default(), *lang, theme)?;
+    files::download_text(&format.file_name(lesson), format.file_info().1, &text)
         .map_err(|_| strings::DOWNLOAD_BLOCKED.get(*lang).to_owned())
 }
 

@@ -1,12 +1,13 @@
-//! The export formats of a run, and their content.
+//! The export formats of a run or lesson, and their content.
 
 use std::io;
 
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::render::export::AnimationOptions;
+use faultscope_framework::render::export::{AnimationOptions, Answers};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::render::{export, spacetime};
+use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_scene::Theme;
@@ -99,6 +100,63 @@ impl ExportFormat {
     }
 }
 
+/// A downloadable format of a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonFormat {
+    /// The lesson file.
+    Source,
+    /// An animated SVG with captions.
+    Animation,
+    /// A printable HTML file.
+    Handout(Answers),
+}
+
+impl LessonFormat {
+    /// All formats, in display order.
+    pub const ALL: [Self; 4] =
+        [Self::Source, Self::Animation, Self::Handout(Answers::Omitted), Self::Handout(Answers::Included)];
+
+    /// Returns the end of the file name, and the media type.
+    pub const fn file_info(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Source => (".lesson", "text/plain"),
+            Self::Animation => (".svg", "image/svg+xml"),
+            Self::Handout(Answers::Omitted) => ("-handout.html", "text/html"),
+            Self::Handout(Answers::Included) => ("-answers.html", "text/html"),
+        }
+    }
+
+    /// Returns the text of the button.
+    pub const fn label(self) -> LocalizedText {
+        match self {
+            Self::Source => strings::FILE_LESSON,
+            Self::Animation => strings::FILE_LESSON_ANIMATION,
+            Self::Handout(Answers::Omitted) => strings::FILE_HANDOUT,
+            Self::Handout(Answers::Included) => strings::FILE_HANDOUT_ANSWERS,
+        }
+    }
+
+    /// Returns a file name such as `ring-hash-ring-handout.html`.
+    pub fn file_name(self, lesson: &Lesson) -> String {
+        format!("{}-{}{}", lesson.run.lab, lesson.id, self.file_info().0)
+    }
+
+    /// Generates the file for a lesson whose text is `source`, or returns a localised error.
+    pub fn generate(self, lesson: &Lesson, source: &str, lang: Lang, theme: Theme) -> Result<String, String> {
+        let lab = faultscope_labs::catalogue::lab_of(&lesson.run).map_err(|error| error.message(lang))?;
+        let frame = diagram_frame(lang);
+        match self {
+            Self::Source => Ok(source.to_owned()),
+            Self::Animation => {
+                export::lesson_animation(lab, lesson, &frame, theme).map_err(|error| error.message(lang))
+            }
+            Self::Handout(answers) => {
+                export::lesson_handout(lab, lesson, &frame, answers).map_err(|error| error.message(lang))
+            }
+        }
+    }
+}
+
 /// An export's content, with a warning if it was truncated.
 pub struct ExportOutput {
     /// The file's content.
@@ -161,7 +219,7 @@ pub fn generate(
 }
 
 /// Returns the size and language of an exported diagram.
-pub fn diagram_frame(lang: Lang) -> RenderOptions {
+fn diagram_frame(lang: Lang) -> RenderOptions {
     let (width, height) = DIAGRAM_SIZE;
     RenderOptions { width, height, class: ScreenClass::Desktop, lang, ..RenderOptions::default() }
 }
