@@ -19,12 +19,15 @@ pub(crate) struct DirectControlsProps {
     pub panel: PanelProps,
     /// The current exercise, if any. Only buttons whose actions it allows are shown.
     pub goal: Option<Goal>,
+    /// The keys of the only sliders and text fields to show, in a lesson step that hands them over.
+    #[prop_or_default]
+    pub only: Option<Vec<String>>,
 }
 
 /// The row of direct controls.
 #[component]
 pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
-    let DirectControlsProps { panel, goal } = props;
+    let DirectControlsProps { panel, goal, only } = props;
     // A disabled button has no actions to check, so remember the indices of those that the goal has allowed.
     let allowed = use_mut_ref(Vec::<usize>::new);
     // The index and text of the field being edited. Re-rendering during playback must not overwrite it.
@@ -32,6 +35,9 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     let session = panel.handle.read();
     let controls = session.variant().controls(session.world(), session.settings());
     let is_shown = |(index, control): &(usize, Control)| {
+        if let Some(keys) = only {
+            return keys.iter().any(|key| control.setting_key() == Some(key));
+        }
         let Some(goal) = goal else { return true };
         let ControlKind::Button(actions) = &control.kind else { return false };
         let mut allowed = allowed.borrow_mut();
@@ -43,7 +49,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     };
     // A direct control for healing hides the toolbar's *Heal* button, except in an exercise, where that button
     // may be the only repair allowed.
-    let has_heal = goal.is_none() && controls.iter().any(Control::is_heal);
+    let has_heal = goal.is_none() && only.is_none() && controls.iter().any(Control::is_heal);
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);
         let control = match kind {

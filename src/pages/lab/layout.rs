@@ -102,11 +102,14 @@ impl LabPage {
         self.controller.visible_mode() != ViewMode::Inspect && self.controller.comparison().is_none()
     }
 
-    /// Renders the lab's direct controls. A lesson offers them only in its exercises.
+    /// Renders the lab's direct controls. A lesson offers them only in its exercises and where a step hands them over.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
         let Some(lesson) = self.controller.lesson_state().active() else {
             return html! { <DirectControls key="free" {panel} goal={None} /> };
         };
+        if !lesson.controls().is_empty() {
+            return html! { <DirectControls key="step" {panel} goal={None} only={lesson.controls().to_vec()} /> };
+        }
         let Some((goal, _)) = lesson.goal().filter(|_| !lesson.is_in_transition()) else {
             return Html::default();
         };

@@ -153,7 +153,9 @@ impl Controller {
         if !session.advance(now_us, MAX_STEPS_PER_FRAME) {
             self.player.playback.set_target(PlaybackTarget::Time(now_us));
         }
+        session.set_custom_names(self.run.read().custom_names().to_vec());
         self.run.edit(|current| *current = session);
+        self.hide_future();
         self.live_region.reset();
         self.open_comparison();
         self.after_edit();

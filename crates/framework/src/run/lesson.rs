@@ -163,6 +163,8 @@ pub enum LessonErrorKind {
     NoValue(String),
     /// A setting that has no slider or text field, and the settings that have one.
     UnknownControl(String, Vec<&'static str>),
+    /// A step with a goal hands over a setting, which would change the run in which the goal is set.
+    ControlInExercise,
     /// A name is given to a node that the run does not have.
     UnknownNode(NodeId),
     /// An action has a syntax error.
@@ -223,6 +225,7 @@ impl LessonErrorKind {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
             }
             Self::RenamedField(field) => field.message(lang),
+            Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),
             Self::NoValue(key) => strings::LESSON_NO_VALUE.fill(lang, &[("key", key)]),
             Self::UnknownControl(word, known) => {
                 unknown_name_message(strings::LESSON_UNKNOWN_CONTROL, word, known, lang)

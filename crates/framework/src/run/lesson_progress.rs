@@ -276,6 +276,12 @@ impl LessonProgress {
         self.player.interpolate(text, lang)
     }
 
+    /// Returns the keys of the settings that the reader may change now.
+    pub fn controls(&self) -> &[String] {
+        let step = self.player.step().filter(|_| !self.is_in_transition);
+        step.map_or(&[], |step| &step.controls)
+    }
+
     /// Returns the current step's question.
     pub fn question(&self) -> Option<&Question> {
         self.player.question()

@@ -230,6 +230,9 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
     if step.hides_diagram && step.goal.is_none() {
         return Err(block.error(LessonErrorKind::Missing("goal")));
     }
+    if step.goal.is_some() && !step.controls.is_empty() {
+        return Err(block.error(LessonErrorKind::ControlInExercise));
+    }
     step.narration = translations.finish(block)?;
     step.pace = pace.unwrap_or_default();
     Ok(step)
