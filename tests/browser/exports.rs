@@ -1,10 +1,12 @@
 //! Exported files, checked with the programs that consume them, and importing runs from files.
 
 use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::render::export;
+use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson::Lesson;
+use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_labs::LABS;
 use serde_json::{Value, json};
 
@@ -13,6 +15,7 @@ use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
 
 checks![
     EveryLab(exports_match_cli_and_are_standalone),
+    Once(handouts_download_from_the_share_sheet),
     Once(png_export_has_double_resolution),
     Once(share_sheet_imports_run_file),
     Once(animation_respects_reduced_motion),
@@ -44,6 +47,23 @@ fn open_share(lab: &Lab, cursor: u64) -> Page {
     page.click(".top-bar .share");
     page.wait_for("document.querySelector('.downloads')");
     page
+}
+
+fn handouts_download_from_the_share_sheet() {
+    let (lab, source) = (LABS[0], &LABS[0].lessons[0]);
+    let lesson = Lesson::parse(source.text).unwrap();
+    let token = LessonProgress::format_link_token(source.id, 1);
+    let mut page = Page::open(&format!("#{};p{token}", lesson.run), View::DESKTOP);
+    page.wait_for("document.querySelector('.lesson h2')");
+    page.eval(CAPTURE_DOWNLOADS_JS);
+    page.click(".top-bar .share");
+    let options = RenderOptions { width: 760.0, height: 520.0, ..RenderOptions::default() };
+    for (ending, answers) in [("-handout.html", Answers::Omitted), ("-answers.html", Answers::Included)] {
+        let (name, html) = download(&mut page, &format!("'{ending}'"));
+        assert_eq!(name, format!("{}-{}{ending}", lab.id, source.id));
+        assert_eq!(html, export::lesson_handout(lab, &lesson, &options, answers).unwrap());
+    }
+    page.finish();
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {

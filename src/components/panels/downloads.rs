@@ -76,7 +76,7 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
         let onclick =
             Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, format).err()));
         html! {
-            <button type="button" class="btn" data-lesson-export={format.file_info().0} {onclick}>
+            <button type="button" class="btn" data-export={format.file_info().0} {onclick}>
                 { icon(Icon::File) }<span>{ format.label().get(lang) }</span>
             </button>
         }

@@ -83,3 +83,30 @@ fn embedded_lesson_cannot_be_left_and_restarts() {
     };
     assert_eq!(["previous", "next", "reset"].map(&mut has_ended_after), [false, true, false]);
 }
+
+#[test]
+fn step_hands_over_a_slider_until_the_next_step() {
+    let lesson = "run ring:ring;r1;s1;nodes=3;virtual_nodes=1
+name n1 Oslo
+step
+  until time >= 20ms
+  control virtual_nodes
+  text: Try it.
+step
+  until time >= 30ms
+  text: Back to one.
+";
+    let mut page = open(lesson, Environment::default());
+    assert_eq!(page.lesson().controls(), ["virtual_nodes"]);
+    let before = page.diagram();
+    page.send(Intent::AdjustSetting("virtual_nodes", "100".to_owned()));
+    page.settle();
+    assert_ne!(page.diagram(), before);
+    assert!(page.diagram().contains("Oslo"));
+    assert_eq!((page.narration().as_str(), page.session().now_us()), ("Try it.", 20_000));
+
+    page.send_lesson(LessonIntent::Next);
+    page.settle();
+    assert!(page.lesson().controls().is_empty());
+    assert!(!page.url().contains("virtual_nodes=100"));
+}

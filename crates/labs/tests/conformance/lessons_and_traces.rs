@@ -11,7 +11,7 @@ use faultscope_framework::lab::schema::SettingKind;
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::{Lesson, LessonErrorKind, Player};
+use faultscope_framework::run::lesson::{Lesson, LessonErrorKind, Player, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
 use faultscope_framework::run::session::{PredicateError, Session};
 use faultscope_scene::Shape;
@@ -24,6 +24,8 @@ use super::{has_workload, reference_lab, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),
+    per_lab!(lessons_have_a_recap_and_no_unchecked_numerals),
+    per_lab!(handouts_have_every_placeholder_filled),
     once!(lesson_player_checks_claims_and_goals),
     per_lab!(renamed_fields_are_rejected_with_their_new_name),
     per_lab!(renamed_fields_are_gone_from_states),
@@ -60,6 +62,33 @@ fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
         }
     }
     assert!(missing.is_empty(), "the diagram lacks the name: {missing:?}");
+}
+
+fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
+    let mut problems = Vec::new();
+    for (source, lesson) in lessons(lab) {
+        if lesson.recap.len() != 2 {
+            problems.push(format!("{}: the recap should have two lines", source.id));
+        }
+        let numerals = unchecked_numerals(source.text);
+        problems
+            .extend(numerals.iter().map(|numeral| format!("{}: {}", source.id, numeral.message(Lang::En))));
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
+    for (source, lesson) in lessons(lab) {
+        for lang in Lang::ALL {
+            let options = RenderOptions { lang, ..RenderOptions::default() };
+            let html = export::lesson_handout(lab, &lesson, &options, export::Answers::Included);
+            let html = html.unwrap_or_else(|error| panic!("{}: {error}", source.id));
+            let texts = ["<p>", "<h3>", "<li>", "<small>"];
+            let mut lines = html.lines().filter(|line| texts.iter().any(|tag| line.starts_with(tag)));
+            assert_eq!(lines.find(|line| line.contains('{')), None, "{}", source.id);
+            assert_eq!(html.matches("<svg").count(), html.matches("<section").count(), "{}", source.id);
+        }
+    }
 }
 
 fn every_lesson_passes(lab: &'static Lab) {
