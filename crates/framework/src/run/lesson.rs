@@ -77,6 +77,9 @@
 //!   (10 s by default), and each `allow VERB TIMES` a budget. Restart, resume, heal and release are free. The
 //!   `solve until …` and `solve do …` lines form one solution; tests check that it succeeds and that doing
 //!   nothing fails. The `explanation` is shown once the goal is reached by any means.
+//! - `offer ACTION…`, `progress`, `miss [PREDICATE]` and `hint`, each with a text, belong to a goal: named
+//!   buttons, a clause on where the goal stands, the reason why an attempt failed, and a hint. In a `miss`, `$MOVED`
+//!   and `{MOVED}` are the node of the reader's last move.
 //! - `hide-diagram`: shows only the on-call [console](crate::lab::on_call_console::OnCallConsole) instead of
 //!   the diagram, until the goal is reached or the reader gives up.
 //!
@@ -87,6 +90,7 @@
 //! `pace cut` for `pace instant`.
 
 mod draft;
+mod goal_parser;
 mod model;
 mod numerals;
 mod parser;
@@ -102,7 +106,7 @@ use crate::run::predicate::{ParsePredicateError, RenamedField};
 use crate::strings;
 
 pub use draft::{Caption, Draft};
-pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Question};
+pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Miss, Offer, Question};
 pub use numerals::{UncheckedNumeral, unchecked_numerals};
 pub use player::Player;
 
@@ -181,6 +185,10 @@ pub enum LessonErrorKind {
     SolutionFails,
     /// The goal is reached without any action.
     TrivialGoal,
+    /// An action is offered although the goal does not allow its verb. Holds the verb.
+    OfferNotAllowed(&'static str),
+    /// The actions of one `offer` cannot be told apart by the nodes that they name.
+    AmbiguousOffer,
 }
 
 impl LessonError {
@@ -242,6 +250,8 @@ impl LessonErrorKind {
                 .fill(lang, &[("condition", predicate), ("step", &step.to_string())]),
             Self::SolutionFails => strings::LESSON_SOLUTION_FAILED.get(lang).to_owned(),
             Self::TrivialGoal => strings::LESSON_TRIVIAL_GOAL.get(lang).to_owned(),
+            Self::OfferNotAllowed(verb) => strings::LESSON_OFFER_NOT_ALLOWED.fill(lang, &[("verb", verb)]),
+            Self::AmbiguousOffer => strings::LESSON_AMBIGUOUS_OFFER.get(lang).to_owned(),
         }
     }
 }

@@ -123,8 +123,33 @@ pub struct Goal {
     pub allowed: Vec<(String, u32)>,
     /// The explanation shown once the goal is reached.
     pub explanation: Option<LocalizedString>,
+    /// One clause on where the goal stands, with placeholders.
+    pub progress: Option<LocalizedString>,
+    /// The hints, in the order in which they are shown.
+    pub hints: Vec<LocalizedString>,
+    /// The groups of buttons.
+    pub offers: Vec<Offer>,
+    /// The explanations of wrong attempts. The first that applies is shown.
+    pub misses: Vec<Miss>,
     pub(super) condition: String,
     pub(super) solution: Vec<Directive>,
+}
+
+/// Actions that a goal offers as buttons under one label.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Offer {
+    /// The name of a single action's button, or the label of the group.
+    pub label: LocalizedString,
+    pub(super) actions: Vec<Directive>,
+}
+
+/// The explanation of a wrong attempt at a goal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Miss {
+    /// The explanation, with placeholders.
+    pub text: LocalizedString,
+    /// The predicate under which it applies. Without one, it always does.
+    pub(super) condition: Option<Directive>,
 }
 
 impl Goal {

@@ -2,25 +2,22 @@
 
 use faultscope_core::NodeId;
 use faultscope_i18n::Entry;
-use faultscope_sim::{Action, ParseErrorKind};
+use faultscope_sim::Action;
 
-use super::model::{Choice, Directive, DirectiveKind, Goal, Lesson, LessonStep, Question};
-use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES, MAX_UNTIL_US};
+use super::goal_parser::parse_goal;
+use super::model::{Choice, Directive, DirectiveKind, Lesson, LessonStep, Question};
+use super::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 use crate::lab::i18n::LocalizedString;
 use crate::lab::open_error::OpenError;
-use crate::lab::units::parse_duration_us;
 use crate::run::playback::Pace;
 use crate::run::predicate::Predicate;
 use crate::run::session::NodeName;
-
-/// The time limit of a goal that specifies none, in microseconds.
-const DEFAULT_GOAL_LIMIT_US: u64 = 10_000_000;
 
 /// The id of a lesson that specifies none.
 const DEFAULT_ID: &str = "lesson";
 
 /// Resolves an alias to its keyword.
-fn canonical(keyword: &str) -> &str {
+pub(super) fn canonical(keyword: &str) -> &str {
     match keyword {
         "story" => "lesson",
         "spot" => "highlight",
@@ -34,7 +31,7 @@ fn canonical(keyword: &str) -> &str {
 }
 
 /// Validation helpers for the entries of a lesson file.
-trait EntryExt<'a> {
+pub(super) trait EntryExt<'a> {
     fn expect_no_argument(&self) -> Result<(), LessonError>;
     fn expect_argument(&self, syntax: &'static str) -> Result<&'a str, LessonError>;
     fn error(&self, kind: LessonErrorKind) -> LessonError;
@@ -65,7 +62,7 @@ impl<'a> EntryExt<'a> for Entry<'a> {
 }
 
 /// Stores `value`, or fails if the entry already appeared.
-fn set_once<T>(slot: &mut Option<T>, value: T, entry: &Entry<'_>) -> Result<(), LessonError> {
+pub(super) fn set_once<T>(slot: &mut Option<T>, value: T, entry: &Entry<'_>) -> Result<(), LessonError> {
     match slot.replace(value) {
         None => Ok(()),
         Some(_) => Err(entry.error(LessonErrorKind::Repeated(entry.keyword.to_owned()))),
@@ -109,7 +106,7 @@ impl Translations {
 }
 
 /// Parses a block's text. `inline` is the rest of its first line, which counts as `text:`.
-fn parse_translations(block: &Entry<'_>, inline: &str) -> Result<LocalizedString, LessonError> {
+pub(super) fn parse_translations(block: &Entry<'_>, inline: &str) -> Result<LocalizedString, LessonError> {
     let default = (!inline.is_empty()).then(|| inline.to_owned());
     let mut translations = Translations { default, ..Translations::default() };
     for entry in &block.children {
@@ -247,7 +244,7 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
 
 /// The names bound so far. During parsing, each maps to a placeholder node.
 #[derive(Default)]
-struct Bindings(Vec<(String, NodeId)>);
+pub(super) struct Bindings(pub(super) Vec<(String, NodeId)>);
 
 fn parse_directive(kind: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
     let (kind, argument) = match kind {
@@ -258,7 +255,7 @@ fn parse_directive(kind: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Re
     build_directive(kind, argument, entry, bindings)
 }
 
-fn build_directive(
+pub(super) fn build_directive(
     kind: DirectiveKind,
     argument: &str,
     entry: &Entry<'_>,
@@ -361,59 +358,6 @@ fn parse_choice(block: &Entry<'_>) -> Result<Choice, LessonError> {
         text: translations.finish(block)?,
         explanation,
     })
-}
-
-fn parse_goal(block: &Entry<'_>, bindings: &Bindings) -> Result<Goal, LessonError> {
-    block.expect_no_argument()?;
-    let mut goal = Goal { line: block.line, ..Goal::default() };
-    let (mut condition, mut within_us) = (None, None);
-    // Names bound in a solution are local to it.
-    let mut local_bindings = Bindings(bindings.0.clone());
-    for entry in &block.children {
-        match canonical(entry.keyword) {
-            "reach" => {
-                let source = entry.expect_argument("reach PREDICATE")?;
-                parse_predicate(source, &bindings.0).map_err(|kind| entry.error(kind))?;
-                set_once(&mut condition, source.to_owned(), entry)?;
-            }
-            "within" => {
-                let syntax = LessonErrorKind::Syntax("within 10s");
-                let us =
-                    parse_duration_us(entry.expect_argument("within 10s")?).filter(|&us| us <= MAX_UNTIL_US);
-                set_once(&mut within_us, us.ok_or_else(|| entry.error(syntax))?, entry)?;
-            }
-            "allow" => goal.allowed.push(parse_fault_budget(entry)?),
-            "solve" => goal.solution.push(parse_solution(entry, &mut local_bindings)?),
-            "explanation" => set_once(&mut goal.explanation, parse_translations(entry, entry.rest)?, entry)?,
-            _ => return Err(entry.unknown_keyword(&["reach", "within", "allow", "solve", "explanation"])),
-        }
-    }
-    goal.condition = condition.ok_or_else(|| block.error(LessonErrorKind::Missing("reach")))?;
-    goal.within_us = within_us.unwrap_or(DEFAULT_GOAL_LIMIT_US);
-    if goal.solution.is_empty() {
-        return Err(block.error(LessonErrorKind::Missing("solve")));
-    }
-    Ok(goal)
-}
-
-fn parse_fault_budget(entry: &Entry<'_>) -> Result<(String, u32), LessonError> {
-    const SYNTAX: &str = "allow VERB TIMES";
-    let to_error = || entry.error(LessonErrorKind::Syntax(SYNTAX));
-    let (verb, times) = entry.expect_argument(SYNTAX)?.split_once(' ').ok_or_else(to_error)?;
-    // Reject unknown verbs, which would silently allow nothing.
-    if let Err(kind @ ParseErrorKind::UnknownVerb(..)) = Action::parse(verb) {
-        return Err(entry.error(LessonErrorKind::Action(kind)));
-    }
-    Ok((verb.to_owned(), times.trim().parse().map_err(|_| to_error())?))
-}
-
-fn parse_solution(entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
-    const SYNTAX: &str = "solve until PREDICATE | solve do ACTION";
-    match entry.expect_argument(SYNTAX)?.split_once(' ') {
-        Some(("until", argument)) => build_directive(DirectiveKind::Until, argument.trim(), entry, bindings),
-        Some(("do", argument)) => build_directive(DirectiveKind::Do, argument.trim(), entry, bindings),
-        _ => Err(entry.error(LessonErrorKind::Syntax(SYNTAX))),
-    }
 }
 
 #[cfg(test)]

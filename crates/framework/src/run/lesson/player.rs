@@ -433,6 +433,7 @@ fn check_predicates(step: &LessonStep, session: &Session) -> Result<(), LessonEr
         .directives
         .iter()
         .chain(step.goal.iter().flat_map(|goal| &goal.solution))
+        .chain(step.goal.iter().flat_map(|goal| &goal.misses).filter_map(|miss| miss.condition.as_ref()))
         .filter(|directive| directive.kind != DirectiveKind::Do)
         .map(|directive| (directive.line, &directive.source));
     for (line, source) in predicates.chain(goal.map(|goal| (goal.line, &goal.condition))) {
