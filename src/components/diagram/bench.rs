@@ -12,6 +12,7 @@ use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::diagram::Frame;
+use faultscope_framework::run::focus::Focus;
 use faultscope_scene::Theme;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -128,9 +129,10 @@ impl Bench {
         };
         let simulated_ms = now_ms();
         let (lab, variant, settings) = (&LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, &Settings::defaults(&[]));
-        let scene = self
-            .canvas
-            .build_scene(Frame { lab, variant, settings, state: run.head(), custom_names: &[] }, &frame);
+        let scene = self.canvas.build_scene(
+            Frame { lab, variant, settings, state: run.head(), custom_names: &[], focus: Focus::NONE },
+            &frame,
+        );
         let drawn_ms = now_ms();
         self.canvas.present(scene, options);
         let painted_ms = now_ms();

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::i18n::unknown_name_message;
+use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::lesson_progress::{self, LessonProgress};
 use faultscope_framework::run::playback::CursorTransition;
@@ -215,6 +216,7 @@ impl Controller {
         }
         let Some(lesson) = self.lesson.state.lesson_mut() else { return };
         lesson.end();
+        self.run.edit(|session| session.set_focus(Focus::default()));
         let lab = self.run.read().lab();
         if let Some(source) = lab.lessons.iter().find(|source| source.id == lesson.lesson().id)
             && self.lesson.user_text.is_none()
@@ -227,6 +229,7 @@ impl Controller {
     }
 
     fn leave_lesson(&mut self) {
+        self.run.edit(|session| session.set_focus(Focus::default()));
         match std::mem::take(&mut self.lesson).recorded_run {
             Some(recorded) => self.replace_run(*recorded),
             None => {

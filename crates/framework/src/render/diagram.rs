@@ -20,6 +20,7 @@ use crate::lab::appearance::{RenderOptions, ScreenClass};
 use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE};
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
+use crate::run::focus::Focus;
 use crate::run::session::{NodeName, Session};
 
 /// The state of a run at one step, and the lab that draws it.
@@ -35,6 +36,8 @@ pub struct Frame<'a> {
     pub state: &'a SimState,
     /// The names that a lesson's author gave to nodes.
     pub custom_names: &'a [NodeName],
+    /// The messages that a lesson step moves to the foreground or the background.
+    pub focus: &'a Focus,
 }
 
 impl<'a> From<&'a Session> for Frame<'a> {
@@ -45,6 +48,7 @@ impl<'a> From<&'a Session> for Frame<'a> {
             settings: session.settings(),
             state: session.state(),
             custom_names: session.custom_names(),
+            focus: session.focus(),
         }
     }
 }
@@ -62,7 +66,7 @@ pub fn render(session: &Session, options: &RenderOptions) -> Scene {
 
 /// Renders the diagram of `frame`, reusing the allocations of `scene`.
 pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) -> Scene {
-    let Frame { lab, variant, settings, state, custom_names } = frame;
+    let Frame { lab, variant, settings, state, custom_names, focus } = frame;
     let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
     let layout =
         RenderOptions { width: options.width / zoom, height: options.height / zoom, ..options.clone() };
@@ -86,7 +90,7 @@ pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) 
         drag::apply(&mut diagram);
         draw_links(&mut diagram, world);
         let barriers = partitions::draw(&mut diagram, world);
-        messages::draw(&mut diagram, variant, world, &barriers);
+        messages::draw(&mut diagram, variant, focus, world, &barriers);
         draw_selection(&mut diagram);
     }
     let mut scene = diagram.scene;

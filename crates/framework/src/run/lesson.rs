@@ -62,6 +62,8 @@
 //!   plays until a [predicate](crate::run::predicate) holds, which may be immediately; `do ACTION` applies an
 //!   action in run spec syntax; `assert PREDICATE` fails the lesson unless the predicate holds.
 //! - `highlight n3`: highlights one or more space-separated nodes.
+//! - `watch TYPE…` and `ignore TYPE_OR_NODE…`: move messages to the foreground or the background. See
+//!   [`Focus`](crate::run::focus::Focus).
 //! - `mask n1`: hides a node's labels until the step's question is answered.
 //! - `pace slow`, `pace quick` or `pace instant`: overrides the default transition time of one to three seconds.
 //!   Playback slows down before the position that each directive reaches.
@@ -96,6 +98,7 @@ mod numerals;
 mod parser;
 mod placeholders;
 mod player;
+mod step_focus;
 
 use faultscope_core::NodeId;
 use faultscope_sim::ParseErrorKind;
@@ -161,6 +164,8 @@ pub enum LessonErrorKind {
     Predicate(ParsePredicateError),
     /// An unknown property, and the properties that the variant checks.
     UnknownProperty(String, Vec<&'static str>),
+    /// An unknown message type, and the lab's message types.
+    UnknownMessageType(String, Vec<&'static str>),
     /// A predicate uses the former name of a state key or value.
     RenamedField(RenamedField),
     /// A placeholder names a field that has no value at the end of its step.
@@ -231,6 +236,9 @@ impl LessonErrorKind {
             Self::Predicate(error) => error.message(lang),
             Self::UnknownProperty(word, known) => {
                 unknown_name_message(strings::UNKNOWN_PROPERTY, word, known, lang)
+            }
+            Self::UnknownMessageType(word, known) => {
+                unknown_name_message(strings::LESSON_UNKNOWN_MESSAGE_TYPE, word, known, lang)
             }
             Self::RenamedField(field) => field.message(lang),
             Self::ControlInExercise => strings::LESSON_CONTROL_IN_EXERCISE.get(lang).to_owned(),

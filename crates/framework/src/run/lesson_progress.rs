@@ -121,6 +121,7 @@ impl LessonProgress {
             return Ok(Self { is_in_transition: false, ..Self::new(player) });
         }
         linked.set_custom_names(session.custom_names().to_vec());
+        linked.set_focus(session.focus().clone());
         let has_arrived = !linked.is_loading() && linked.step() == session.step();
         if has_arrived && linked.spec_without_cursor() == session.spec_without_cursor() {
             linked.go_to(session.cursor_position(), 0);

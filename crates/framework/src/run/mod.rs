@@ -3,6 +3,7 @@
 //! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
 
 pub mod comparison;
+pub mod focus;
 pub mod import;
 pub mod lesson;
 pub mod lesson_link;

@@ -242,6 +242,14 @@ impl Predicate {
         })
     }
 
+    /// Returns the message types that the predicate waits for.
+    pub(crate) fn message_types(&self) -> impl Iterator<Item = &str> {
+        self.conditions.iter().filter_map(|condition| match &condition.kind {
+            ConditionKind::Message { name, .. } if !condition.is_negated => Some(name.as_str()),
+            _ => None,
+        })
+    }
+
     /// Returns the nodes that the predicate refers to.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
         let selectors = self.conditions.iter().flat_map(|condition| match &condition.kind {

@@ -37,6 +37,7 @@ use crate::lab::schema::{Setting, Settings};
 use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant};
 use crate::run::comparison::{self, ComparisonSpec};
+use crate::run::focus::Focus;
 use crate::run::{lesson_link, link};
 use crate::strings;
 
@@ -85,6 +86,7 @@ pub struct Session {
     /// The text of the user's lesson that the link carries.
     user_lesson: Option<Arc<str>>,
     custom_names: Vec<NodeName>,
+    focus: Focus,
     node_positions: Vec<NodePosition>,
     comparison: Option<ComparisonSpec>,
     loading: Option<PendingLoad>,
@@ -220,6 +222,7 @@ impl Session {
             scenario_link: None,
             user_lesson: None,
             custom_names: Vec::new(),
+            focus: Focus::default(),
             node_positions: spec.positions.clone(),
             comparison: None,
             loading: Some(PendingLoad {
@@ -452,6 +455,16 @@ impl Session {
     /// Hides or shows verdicts. Properties are checked either way.
     pub const fn hide_verdicts(&mut self, hidden: bool) {
         self.hides_verdicts = hidden;
+    }
+
+    /// Returns what the current lesson step draws attention to.
+    pub const fn focus(&self) -> &Focus {
+        &self.focus
+    }
+
+    /// Replaces the focus. It affects pacing and the diagram, but not the run.
+    pub fn set_focus(&mut self, focus: Focus) {
+        self.focus = focus;
     }
 
     /// Returns the positions of dragged nodes.

@@ -9,6 +9,7 @@ use super::partitions::PartitionShape;
 use super::route::Route;
 use crate::lab::Variant;
 use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
+use crate::run::focus::Focus;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
@@ -25,6 +26,7 @@ const PILL_HEIGHT: f64 = 22.0;
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     variant: &dyn Variant,
+    focus: &Focus,
     world: &World,
     barriers: &[PartitionShape],
 ) {
@@ -36,8 +38,10 @@ pub(super) fn draw(
         return draw_batched(diagram, &in_flight, barriers);
     }
     sort_by_key(&mut in_flight, |message| message.id);
-    let styles: Vec<MessageStyle> =
-        in_flight.iter().map(|message| variant.message_style(world, message, diagram.lang())).collect();
+    let styles: Vec<MessageStyle> = in_flight
+        .iter()
+        .map(|message| focus.message_style(variant, world, message, diagram.lang()))
+        .collect();
     let foreground = styles.iter().filter(|style| !style.is_background).count();
     let mut pills_left = if foreground > MAX_TRAILS { 0 } else { MAX_PILLS };
     for (index, (message, style)) in in_flight.iter().zip(&styles).enumerate() {

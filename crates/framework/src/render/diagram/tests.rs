@@ -23,6 +23,7 @@ fn render_cluster(count: u16, (class, width, height): (ScreenClass, f64, f64)) -
         settings: &settings,
         state: run.head(),
         custom_names: &[],
+        focus: crate::run::focus::Focus::NONE,
     };
     let options = RenderOptions { width, height, class, now_us: 60_000, ..RenderOptions::default() };
     (render_into(Scene::default(), frame, &options), world.messages_in_flight().count())

@@ -61,6 +61,11 @@ pub struct LessonStep {
     /// The keys of the settings whose sliders or text fields the reader may use during the step.
     pub controls: Vec<String>,
     pub(super) directives: Vec<Directive>,
+    /// The message types under `watch`, each with its line number.
+    pub(super) watched_types: Vec<(usize, String)>,
+    /// The message types under `ignore`, each with its line number.
+    pub(super) ignored_types: Vec<(usize, String)>,
+    pub(super) ignored_nodes: Vec<String>,
     pub(super) highlighted_nodes: Vec<String>,
     pub(super) masked: Vec<String>,
 }

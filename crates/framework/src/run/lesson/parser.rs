@@ -182,6 +182,8 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
         "until",
         "do",
         "assert",
+        "watch",
+        "ignore",
         "highlight",
         "mask",
         "pace",
@@ -206,6 +208,11 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             "until" | "do" | "assert" => {
                 step.directives.push(parse_directive(entry.keyword, entry, bindings)?);
             }
+            "watch" => {
+                let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
+                step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
+            }
+            "ignore" => parse_ignored(entry, bindings, &mut step)?,
             "highlight" => step.highlighted_nodes.extend(parse_node_list(entry, bindings)?),
             "mask" => step.masked.extend(parse_node_list(entry, bindings)?),
             "pace" => set_once(&mut pace, parse_pace(entry)?, entry)?,
@@ -233,6 +240,17 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
     step.narration = translations.finish(block)?;
     step.pace = pace.unwrap_or_default();
     Ok(step)
+}
+
+fn parse_ignored(entry: &Entry<'_>, bindings: &Bindings, step: &mut LessonStep) -> Result<(), LessonError> {
+    for name in entry.expect_argument("ignore TYPE… | ignore NODE…")?.split_whitespace() {
+        match resolve_node(name, &bindings.0, entry.line) {
+            Ok(_) => step.ignored_nodes.push(name.to_owned()),
+            Err(error) if name.starts_with('$') => return Err(error),
+            Err(_) => step.ignored_types.push((entry.line, name.to_owned())),
+        }
+    }
+    Ok(())
 }
 
 fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {

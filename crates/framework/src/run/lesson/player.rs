@@ -82,6 +82,7 @@ impl Player {
         for step in &lesson.steps {
             check_predicates(step, &session)?;
             check_controls(step, &session)?;
+            step.check_message_types(&session)?;
         }
         let config = session.run().config();
         // A server that joins later is not among the nodes that boot.
@@ -142,6 +143,7 @@ impl Player {
             waypoints.push(session.cursor_position());
         }
         check_placeholders(step, session, &bindings)?;
+        session.set_focus(step.focus(session, &bindings));
         self.checkpoints.push(Checkpoint::new(&lesson, session, bindings, waypoints));
         Ok(true)
     }
@@ -185,6 +187,7 @@ impl Player {
                 .map_err(|error| self.error(LessonErrorKind::Run(error)))?;
         }
         session.set_custom_names(self.lesson.node_names.clone());
+        session.set_focus(self.step().map(|step| step.focus(session, self.bindings())).unwrap_or_default());
         session.go_to(checkpoint.position, MAX_UNTIL_STEPS);
         Ok(())
     }

@@ -1,0 +1,90 @@
+//! The messages and nodes to which a lesson step draws attention. Pacing and the diagram both follow it.
+
+use faultscope_core::NodeId;
+use faultscope_sim::{InFlightMessage, World};
+
+use crate::lab::Variant;
+use crate::lab::diagram::MessageStyle;
+use crate::lab::i18n::Lang;
+
+/// Overrides of a lab's division into foreground and background. The default overrides nothing.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Focus {
+    /// The message types that are foreground even where the lab draws them as background.
+    pub watched_types: Vec<String>,
+    /// The message types that are background, even if they are also watched.
+    pub ignored_types: Vec<String>,
+    /// The nodes whose messages, in either direction, and state changes are background.
+    pub ignored_nodes: Vec<NodeId>,
+    /// The nodes at which every visible change is foreground, whatever caused it.
+    pub highlighted_nodes: Vec<NodeId>,
+}
+
+impl Focus {
+    /// The focus that overrides nothing.
+    pub const NONE: &Self = &Self {
+        watched_types: Vec::new(),
+        ignored_types: Vec::new(),
+        ignored_nodes: Vec::new(),
+        highlighted_nodes: Vec::new(),
+    };
+
+    /// Returns whether a message of type `name` between the two nodes is ignored.
+    pub fn ignores(&self, name: &str, ends: [NodeId; 2]) -> bool {
+        self.ignored_types.iter().any(|ignored| ignored == name)
+            || ends.iter().any(|end| self.ignored_nodes.contains(end))
+    }
+
+    /// Returns the lab's presentation of a message, with the overrides applied.
+    pub fn message_style(
+        &self,
+        variant: &dyn Variant,
+        world: &World,
+        message: &InFlightMessage,
+        lang: Lang,
+    ) -> MessageStyle {
+        let (mut style, name) = (variant.message_style(world, message, lang), message.body.name());
+        if self.ignores(name, [message.from, message.to]) {
+            style.is_background = true;
+        } else if style.is_background && self.watched_types.iter().any(|watched| watched == name) {
+            style.is_background = false;
+            style.payload.take_if(|payload| payload.label.is_empty());
+            if style.label.is_empty() && style.payload.is_none() {
+                name.clone_into(&mut style.label);
+            }
+        }
+        style
+    }
+}
+
+/// Returns whether `text` spells out the message type `name`, as in the protocol or in capitals.
+pub(crate) fn spells_type(text: &str, name: &str) -> bool {
+    // A name such as `Read` is an ordinary word at the start of a sentence.
+    let is_ordinary_word = !name.chars().skip(1).any(|ch| ch.is_ascii_uppercase() || ch.is_ascii_digit());
+    let is_word_at = |start: usize, word: &str| {
+        let (before, after) = (&text[..start], &text[start + word.len()..]);
+        let is_letter = |ch: char| ch.is_ascii_alphanumeric();
+        !before.ends_with(is_letter) && !after.strip_prefix('s').unwrap_or(after).starts_with(is_letter)
+    };
+    let starts_sentence =
+        |start: usize| text[..start].trim_end().chars().next_back().is_none_or(|ch| ".?!".contains(ch));
+    text.match_indices(name)
+        .any(|(start, word)| is_word_at(start, word) && !(is_ordinary_word && starts_sentence(start)))
+        || text.match_indices(&name.to_ascii_uppercase()).any(|(start, word)| is_word_at(start, word))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_type_names_are_spelt_out() {
+        for text in ["It sends Prepare.", "PREPARE is lost", "two Prepares", "发送Prepare消息"] {
+            assert!(spells_type(text, "Prepare"), "{text}");
+        }
+        for text in ["They prepare.", "It is Prepared.", "Now wait. Prepare for a crash.", "a PrePrepare"] {
+            assert!(!spells_type(text, "Prepare"), "{text}");
+        }
+        assert!(spells_type("RequestVote goes out.", "RequestVote"));
+    }
+}
