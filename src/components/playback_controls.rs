@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_controller::intent::{Intent, Overlay};
-use faultscope_controller::speed::{FASTEST, SLOWEST, factor, format_speed, next_preset};
+use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::session::Breakpoint;
 use web_sys::HtmlInputElement;
@@ -18,6 +18,8 @@ pub(crate) struct PlaybackControlsProps {
     pub(crate) is_playing: bool,
     /// The speed on a logarithmic scale: n means 10^(n/100) times real time.
     pub(crate) speed: i32,
+    /// Whether playback is paced by what happens, in which case `speed` does not apply.
+    pub(crate) is_paced: bool,
     /// The readouts updated every frame.
     pub(crate) playhead: Rc<Playhead>,
     /// Receives the user's intents.
@@ -38,15 +40,19 @@ pub(crate) fn playback_controls(props: &PlaybackControlsProps) -> Html {
 
 /// Renders the controls that are always visible on a phone.
 pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
+    // Automatic pacing takes the place of the default speed in the cycle.
     let next_speed = next_preset(props.speed);
-    let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::Speed(next_speed));
+    let onclick = props.on_intent.reform(move |_: MouseEvent| match next_speed {
+        DEFAULT_SPEED => Intent::AutomaticSpeed,
+        speed => Intent::Speed(speed),
+    });
     html! {
         <div class="row" role="group" aria-label={strings::PLAYBACK.get(props.lang)}>
             { time_readout(props) }
             { step_buttons(props, false) }
             <button type="button" class="position" title={strings::SPEED.get(props.lang)} {onclick}>
                 <span class="step-readout"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
-                <span class="step-readout">{ speed_label(props.speed) }</span>
+                <span class="step-readout">{ speed_label(props) }</span>
             </button>
         </div>
     }
@@ -111,9 +117,12 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
     html! { <p class="step-readout">{ for parts }</p> }
 }
 
-/// Formats a speed such as `1/20×`.
-fn speed_label(speed: i32) -> String {
-    format!("{}×", format_speed(speed))
+/// Formats a speed such as `1/20×` or `Auto`.
+fn speed_label(props: &PlaybackControlsProps) -> String {
+    if props.is_paced {
+        return strings::SPEED_AUTOMATIC.get(props.lang).to_owned();
+    }
+    format!("{}×", format_speed(props.speed))
 }
 
 fn speed_slider(props: &PlaybackControlsProps) -> Html {
@@ -125,8 +134,13 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
         }
     });
     let speed_text = format_speed(props.speed);
-    let template =
-        if factor(props.speed) >= 0.95 { strings::SPEED_MULTIPLE } else { strings::SPEED_FRACTION };
+    let template = if props.is_paced {
+        strings::SPEED_AUTOMATIC
+    } else if factor(props.speed) >= 0.95 {
+        strings::SPEED_MULTIPLE
+    } else {
+        strings::SPEED_FRACTION
+    };
     html! {
         <div class="speed">
             <span class="label" aria-hidden="true">{ strings::SPEED.get(props.lang) }</span>
@@ -141,7 +155,8 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
                     { for (SLOWEST..=FASTEST).step_by(100).map(|tick| html! { <option value={tick.to_string()} /> }) }
                 </datalist>
             </span>
-            <output class="speed-value" for="speed" aria-hidden="true">{ speed_label(props.speed) }</output>
+            <button type="button" class="speed-value" disabled={props.is_paced} title={strings::SPEED_RESET.get(props.lang)}
+                onclick={props.on_intent.reform(|_: MouseEvent| Intent::AutomaticSpeed)}>{ speed_label(props) }</button>
         </div>
     }
 }

@@ -15,6 +15,7 @@ use faultscope_labs::catalogue;
 
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::error::{CliError, CliOutcome};
+use crate::lesson_pacing;
 use crate::markdown::{self, BlockContent};
 use crate::run::{read_file, render_options};
 use crate::suggestions::{format_invocation, invocation_for};
@@ -100,7 +101,10 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
     writeln!(out, "{}\n#{}", player.lesson().title.get(lang), lesson.run)?;
     loop {
         match player.next(&mut session) {
-            Ok(true) => print_step(&player, &session, lang, out)?,
+            Ok(true) => {
+                print_step(&player, &session, lang, out)?;
+                lesson_pacing::print(name, &player, &session, out)?;
+            }
             Ok(false) => {
                 for line in &lesson.recap {
                     writeln!(out, "\n{}", player.interpolate(line, lang))?;

@@ -16,6 +16,7 @@ mod glossary;
 mod grade;
 mod history;
 mod lesson;
+mod lesson_pacing;
 mod list;
 mod markdown;
 mod program;

@@ -229,6 +229,11 @@ impl Controller {
         &self.player.playback
     }
 
+    /// Returns whether playback is paced by what happens, rather than at [`Controller::speed`].
+    pub const fn is_paced(&self) -> bool {
+        self.player.is_paced()
+    }
+
     /// Returns the playback speed, on the scale of [`crate::speed`].
     pub const fn speed(&self) -> i32 {
         self.player.speed

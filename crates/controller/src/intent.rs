@@ -64,6 +64,8 @@ pub enum Intent {
     Branch(BranchIntent),
     /// Sets the speed to 10^(n/100) times real time: -300 is 1/1000 and 100 is 10x.
     Speed(i32),
+    /// Returns from a chosen speed to pacing by what happens.
+    AutomaticSpeed,
     /// Applies an action at the cursor.
     Act(Action),
     /// Applies actions at the cursor and starts playback, so that their effect is seen.

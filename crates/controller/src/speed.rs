@@ -4,8 +4,8 @@
 pub const SLOWEST: i32 = -300;
 /// Ten times real time.
 pub const FASTEST: i32 = 100;
-/// About one twentieth of real time.
-pub(crate) const DEFAULT_SPEED: i32 = -130;
+/// About one twentieth of real time. Until the user chooses a speed, it applies only to runs that cannot be paced.
+pub const DEFAULT_SPEED: i32 = -130;
 /// One fifth of real time, at which a repair takes seconds and an operator can still follow the dashboard.
 pub(crate) const ON_CALL_SPEED: i32 = -70;
 /// About a third of real time, at which a user's program serves a few requests per second.

@@ -141,8 +141,11 @@ impl LabPage {
                     { self.view_direct_controls(panel.clone()) }
                     { legend_sheet::open_button(lang, on_intent) }
                     { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
-                    if self.controller.lesson_state().active().is_some() && self.controller.playback().is_fast_forwarding() {
-                        <p class="fast-forward">{ icon(Icon::Play) }{ icon(Icon::Play) }{ strings::FAST_FORWARD.get(lang) }</p>
+                    if let Some(passage) = self.controller.playback().fast_forward(&session) {
+                        <p class="fast-forward">
+                            { icon(Icon::Play) }{ icon(Icon::Play) }
+                            { passage.count_label().unwrap_or_else(|| strings::FAST_FORWARD.get(lang).to_owned()) }
+                        </p>
                     }
                     { accessible_list(&panel) }
                 }
@@ -335,6 +338,7 @@ impl LabPage {
             lang,
             is_playing,
             speed: self.controller.speed(),
+            is_paced: self.controller.is_paced(),
             playhead,
             on_intent: on_intent.clone(),
         }

@@ -117,7 +117,7 @@ impl Controller {
         let animation = self.run.edit(|session| {
             let end = session.cursor_position();
             session.seek_step(step);
-            CursorTransition::new(session.run(), session.cursor_position(), &[end], Pace::Slow)
+            CursorTransition::new(session, session.cursor_position(), &[end], Pace::Normal)
         });
         self.play_animation(animation);
     }

@@ -58,6 +58,9 @@ impl Controller {
             Intent::Speed(speed) => {
                 (self.player.speed, self.player.is_speed_chosen) = (speed::clamp(speed), true);
             }
+            Intent::AutomaticSpeed => {
+                (self.player.speed, self.player.is_speed_chosen) = (speed::DEFAULT_SPEED, false);
+            }
 
             Intent::Act(action) => self.apply_actions(&[action]),
             Intent::ActAndPlay(actions) => self.act_and_play(&actions),
@@ -147,6 +150,7 @@ impl Controller {
             | Intent::Theme(_)
             | Intent::Highlight(_)
             | Intent::SetViewMode(_)
+            | Intent::AutomaticSpeed
             | Intent::Speed(_) => false,
             Intent::TogglePlay
                 if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>

@@ -45,6 +45,11 @@ impl Player {
         matches!(self.playback.target(), PlaybackTarget::Continuous)
     }
 
+    /// Returns whether continuous playback chooses its own speed, which it does until one is set.
+    pub(super) const fn is_paced(&self) -> bool {
+        !self.is_speed_chosen && self.speed == speed::DEFAULT_SPEED
+    }
+
     pub(super) const fn is_searching(&self) -> bool {
         matches!(self.playback.target(), PlaybackTarget::Search(_))
     }
@@ -140,6 +145,7 @@ impl Controller {
         let (was_animating, was_searching) = (self.player.is_animating(), self.player.is_searching());
         let follows_speed = was_animating && is_speed_chosen && self.lesson.state.active().is_some();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
+        self.player.playback.set_paced(self.player.is_paced());
         let clip_end_us = self.upcoming_clip_end_us();
         let outcome = self
             .run

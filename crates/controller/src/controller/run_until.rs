@@ -55,7 +55,7 @@ impl Controller {
             let animation = self.run.handle.write(|session| {
                 let end = session.cursor_position();
                 session.go_to(from, 0);
-                CursorTransition::new(session.run(), from, &[end], Pace::Quick)
+                CursorTransition::new(session, from, &[end], Pace::Quick)
             });
             return self.play_animation(animation);
         }

@@ -65,8 +65,8 @@
 //! - `watch TYPE…` and `ignore TYPE_OR_NODE…`: move messages to the foreground or the background. See
 //!   [`Focus`](crate::run::focus::Focus).
 //! - `mask n1`: hides a node's labels until the step's question is answered.
-//! - `pace slow`, `pace quick` or `pace instant`: overrides the default transition time of one to three seconds.
-//!   Playback slows down before the position that each directive reaches.
+//! - `pace slow`, `pace quick` or `pace instant`: adjusts the time that [pacing](crate::run::pacing) gives the
+//!   step.
 //! - `as NAME`: binds the node that satisfied a predicate. Refer to it as `$NAME` in later predicates,
 //!   actions and node lists, and as `{NAME}` in text.
 //! - `{n1.term}`, `{L.log.len}`, `{run.KEY}`, `{count role = leader}` and `{time}` in text: values at the end of the

@@ -197,7 +197,7 @@ impl LessonProgress {
         self.player.back(session)?;
         session.discard_future();
         self.reset_step();
-        Ok(CursorTransition::new(session.run(), session.cursor_position(), &[], Pace::Instant))
+        Ok(CursorTransition::new(session, session.cursor_position(), &[], Pace::Instant))
     }
 
     /// Records that the transition has ended or was interrupted.

@@ -3,12 +3,10 @@
 //! Every automatic cursor movement is a target here: continuous play, loading a link, scrubbing, running to a
 //! condition and an animated [`CursorTransition`]. The caller supplies elapsed time, so no clock is read.
 
-use faultscope_sim::{Run, StepKind};
-
+use crate::run::pacing::{self, FastForward};
+pub use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use crate::run::session::{CursorPosition, ForwardSearch, Session};
 
-/// The maximum number of new steps simulated per frame, to keep the page responsive.
-pub const MAX_STEPS_PER_FRAME: u64 = 4_000;
 /// The number of frames without a step after which playback checks whether the run has ended.
 const MAX_IDLE_FRAMES: u32 = 20;
 const SECOND_US: u64 = 1_000_000;
@@ -19,7 +17,7 @@ pub enum PlaybackTarget {
     /// The cursor does not move.
     #[default]
     Paused,
-    /// Plays indefinitely at the selected speed.
+    /// Plays indefinitely, either paced or at a constant speed. See [`Playback::set_paced`].
     Continuous,
     /// Fast-forwards to the cursor given in the opened link.
     LinkCursor,
@@ -52,6 +50,12 @@ pub struct Playback {
     target: PlaybackTarget,
     /// Whether the current transition is paused part-way.
     is_suspended: bool,
+    /// Whether continuous playback is paced by what happens.
+    is_paced: bool,
+    /// The passage that paced continuous playback is in, and the position at which it left the cursor.
+    passage: Option<(CursorTransition, CursorPosition)>,
+    /// The real time for which the transition or passage has played, in microseconds.
+    elapsed_us: u64,
     /// The sub-microsecond remainder of virtual time, in millionths of a microsecond.
     carry: u64,
     idle_frames: u32,
@@ -76,11 +80,20 @@ impl Playback {
             && matches!(self.target, PlaybackTarget::Continuous | PlaybackTarget::Transition(_))
     }
 
-    /// Returns whether a transition is skipping over time faster than messages can be followed.
-    pub fn is_fast_forwarding(&self) -> bool {
-        let PlaybackTarget::Transition(transition) = &self.target else { return false };
-        !self.is_suspended
-            && transition.segments.get(transition.current).is_some_and(|segment| segment.is_fast_forward)
+    /// Returns the passage that is playing faster than messages can be followed, if any.
+    pub fn fast_forward(&self, session: &Session) -> Option<FastForward> {
+        let transition = match &self.target {
+            PlaybackTarget::Transition(transition) if !self.is_suspended => transition,
+            _ => &self.passage.as_ref()?.0,
+        };
+        transition.fast_forward(session, self.elapsed_us)
+    }
+
+    /// Selects whether continuous playback is [paced](pacing) by what happens. Otherwise, and in runs that are too
+    /// crowded to follow, it has a constant speed.
+    pub fn set_paced(&mut self, is_paced: bool) {
+        self.is_paced = is_paced;
+        self.passage.take_if(|_| !is_paced);
     }
 
     /// Pauses or resumes the current transition. Returns whether there is one.
@@ -92,12 +105,13 @@ impl Playback {
 
     /// Replaces the current target.
     pub fn set_target(&mut self, target: PlaybackTarget) {
-        *self = Self { target, pending_at_len: self.pending_at_len, ..Self::default() };
+        *self =
+            Self { target, is_paced: self.is_paced, pending_at_len: self.pending_at_len, ..Self::default() };
     }
 
-    /// Resets end-of-run detection. Call this after modifying the run.
-    pub const fn reset_end_detection(&mut self) {
-        (self.pending_at_len, self.idle_frames) = (None, 0);
+    /// Forgets what was learnt by looking ahead. Call this after modifying the run.
+    pub fn reset_end_detection(&mut self) {
+        (self.pending_at_len, self.idle_frames, self.passage) = (None, 0, None);
     }
 
     /// Advances by `real_us` of real time at `rate` virtual microseconds per real second.
@@ -121,7 +135,10 @@ impl Playback {
                 outcome => outcome.is_some(),
             },
             PlaybackTarget::Transition(_) if self.is_suspended => return TickOutcome::Idle,
-            PlaybackTarget::Transition(transition) => transition.advance_by(session, real_us),
+            PlaybackTarget::Transition(transition) => {
+                self.elapsed_us = self.elapsed_us.saturating_add(real_us);
+                transition.seek(session, self.elapsed_us)
+            }
         };
         if has_arrived {
             self.set_target(PlaybackTarget::Paused);
@@ -132,12 +149,15 @@ impl Playback {
     /// Skips to the end of the current transition. Returns whether there was one.
     pub fn finish(&mut self, session: &mut Session) -> bool {
         let PlaybackTarget::Transition(transition) = &self.target else { return false };
-        session.go_to(transition.end, u64::MAX);
+        session.go_to(transition.end(), u64::MAX);
         self.set_target(PlaybackTarget::Paused);
         true
     }
 
     fn play_continuously(&mut self, session: &mut Session, real_us: u64, rate: u64) -> TickOutcome {
+        if self.is_paced && self.play_passage(session, real_us) {
+            return TickOutcome::Advanced;
+        }
         let due = real_us.saturating_mul(rate).saturating_add(self.carry);
         self.carry = due % SECOND_US;
         let before = session.step();
@@ -150,6 +170,20 @@ impl Playback {
         TickOutcome::Advanced
     }
 
+    /// Advances through the current passage, or plans the next. Returns `false` if there is none.
+    fn play_passage(&mut self, session: &mut Session, real_us: u64) -> bool {
+        let current = self.passage.take().filter(|(_, left_at)| *left_at == session.cursor_position());
+        self.elapsed_us = if current.is_some() { self.elapsed_us.saturating_add(real_us) } else { real_us };
+        let Some(passage) = current.map(|(passage, _)| passage).or_else(|| pacing::next_passage(session))
+        else {
+            return false;
+        };
+        if !passage.seek(session, self.elapsed_us) {
+            self.passage = Some((passage, session.cursor_position()));
+        }
+        true
+    }
+
     /// Returns whether the cursor is at the last step and no events remain.
     fn is_over(&mut self, session: &Session) -> bool {
         self.idle_frames = 0;
@@ -160,195 +194,6 @@ impl Playback {
         let is_over = session.is_over();
         self.pending_at_len = (!is_over).then_some(len);
         is_over
-    }
-}
-
-/// The duration of a transition.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Pace {
-    /// About a second per message hop, and one to ten seconds in total.
-    #[default]
-    Normal,
-    /// Two to fifteen seconds, for busy passages.
-    Slow,
-    /// At most a second, for familiar passages.
-    Quick,
-    /// No animation.
-    Instant,
-}
-
-impl Pace {
-    /// The keywords that select a non-default pace in a lesson file.
-    pub const KEYWORDS: [(&str, Self); 4] =
-        [("slow", Self::Slow), ("quick", Self::Quick), ("instant", Self::Instant), ("cut", Self::Instant)];
-
-    /// Returns the minimum and maximum duration, in microseconds of real time.
-    const fn bounds_us(self) -> (u64, u64) {
-        match self {
-            Self::Normal => (SECOND_US, 10 * SECOND_US),
-            Self::Slow => (2 * SECOND_US, 15 * SECOND_US),
-            Self::Quick => (SECOND_US / 3, SECOND_US),
-            Self::Instant => (0, 0),
-        }
-    }
-}
-
-/// The real time that one message latency takes near a waypoint, in microseconds.
-const REAL_US_PER_LATENCY: u64 = SECOND_US;
-/// The maximum number of message latencies before a waypoint that play in slow motion: two round trips.
-const SLOW_MOTION_LATENCIES: u64 = 4;
-/// The real time between showing a text and starting its animation, in microseconds.
-const LEAD_IN_US: u64 = SECOND_US;
-/// The real time added by each doubling of the distance from a waypoint, in microseconds.
-const REAL_US_PER_DOUBLING: u64 = 200_000;
-/// The real time per step when several steps share one instant, in microseconds.
-const REAL_US_PER_INSTANT_STEP: u64 = 250_000;
-
-/// An animated cursor movement of a few seconds that slows down as it approaches each waypoint.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CursorTransition {
-    segments: Vec<TransitionSegment>,
-    /// The index of the segment being played.
-    current: usize,
-    elapsed_us: u64,
-    end: CursorPosition,
-}
-
-/// A constant-speed part of a transition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct TransitionSegment {
-    from: CursorPosition,
-    to: CursorPosition,
-    real_us: u64,
-    is_fast_forward: bool,
-}
-
-impl CursorTransition {
-    /// Creates a transition that starts at `from`, visits the waypoints in order and ends at the last.
-    /// The pace follows the messages in `run`, which should be simulated up to the last waypoint.
-    pub fn new(run: &Run, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
-        let latency_us = run.config().network.latency.range_us.end.max(1);
-        let mut segments = Vec::new();
-        let mut previous = from;
-        for &waypoint in waypoints.iter().filter(|_| pace != Pace::Instant) {
-            if waypoint.now_us > previous.now_us {
-                push_approach_segments(&mut segments, run, previous, waypoint, latency_us);
-            } else if waypoint.step > previous.step {
-                let real_us = (waypoint.step - previous.step).saturating_mul(REAL_US_PER_INSTANT_STEP);
-                segments.push(TransitionSegment {
-                    from: previous,
-                    to: waypoint,
-                    real_us,
-                    is_fast_forward: false,
-                });
-            } else {
-                continue;
-            }
-            previous = waypoint;
-        }
-        let (min_us, max_us) = pace.bounds_us();
-        let total_us: u64 = segments.iter().map(|segment| segment.real_us).sum();
-        let target_us = total_us.clamp(min_us, max_us);
-        for segment in &mut segments {
-            segment.real_us =
-                (u128::from(segment.real_us) * u128::from(target_us) / u128::from(total_us.max(1))) as u64;
-        }
-        Self { segments, current: 0, elapsed_us: 0, end: waypoints.last().copied().unwrap_or(from) }
-    }
-
-    /// Delays the movement, if there is any, so that the reader can start on the accompanying text.
-    #[must_use]
-    pub fn with_lead_in(mut self) -> Self {
-        if let Some(&TransitionSegment { from, .. }) = self.segments.first() {
-            self.segments
-                .insert(0, TransitionSegment { from, to: from, real_us: LEAD_IN_US, is_fast_forward: false });
-        }
-        self
-    }
-
-    /// Returns the total duration, in microseconds of real time.
-    pub fn real_us(&self) -> u64 {
-        self.segments.iter().map(|segment| segment.real_us).sum()
-    }
-
-    /// Advances by `real_us` and returns whether the transition has ended.
-    fn advance_by(&mut self, session: &mut Session, real_us: u64) -> bool {
-        self.elapsed_us = self.elapsed_us.saturating_add(real_us);
-        while let Some(segment) = self.segments.get(self.current) {
-            if self.elapsed_us < segment.real_us {
-                segment.seek(session, self.elapsed_us);
-                return false;
-            }
-            self.elapsed_us -= segment.real_us;
-            self.current += 1;
-        }
-        session.go_to(self.end, MAX_STEPS_PER_FRAME)
-    }
-}
-
-/// Returns the virtual time before `to` that plays in slow motion: one latency, extended to cover the
-/// unbroken exchange of messages that leads up to it.
-fn slow_motion_us(run: &Run, to: CursorPosition, latency_us: u64) -> u64 {
-    let max_us = latency_us.saturating_mul(SLOW_MOTION_LATENCIES);
-    let (entries, mut span_us) = (run.index(), latency_us);
-    for index in (0..to.step.min(run.len()) as usize).rev() {
-        let entry = &entries[index];
-        let age_us = to.now_us.saturating_sub(entry.at_us);
-        if age_us > span_us || span_us == max_us {
-            break;
-        }
-        if matches!(entry.kind, StepKind::Deliver | StepKind::Lost) {
-            span_us = age_us.saturating_add(latency_us).min(max_us);
-        }
-    }
-    span_us
-}
-
-/// Appends segments that decelerate towards `to`: each halves the remaining distance in the same real time.
-fn push_approach_segments(
-    segments: &mut Vec<TransitionSegment>,
-    run: &Run,
-    from: CursorPosition,
-    to: CursorPosition,
-    latency_us: u64,
-) {
-    let distance_us = to.now_us - from.now_us;
-    let near_us = slow_motion_us(run, to, latency_us).min(distance_us);
-    let first = segments.len();
-    let mut segment = TransitionSegment {
-        from,
-        to,
-        real_us: (near_us as u128 * u128::from(REAL_US_PER_LATENCY) / u128::from(latency_us)) as u64,
-        is_fast_forward: false,
-    };
-    let mut far_us = near_us;
-    while far_us < distance_us {
-        segment.from = CursorPosition { now_us: to.now_us - far_us, ..from };
-        segments.push(segment);
-        far_us = far_us.saturating_mul(2).min(distance_us);
-        segment = TransitionSegment {
-            from,
-            to: segment.from,
-            real_us: REAL_US_PER_DOUBLING,
-            is_fast_forward: true,
-        };
-    }
-    segments.push(segment);
-    segments[first..].reverse();
-}
-
-impl TransitionSegment {
-    /// Moves the cursor to its interpolated position within the segment.
-    fn seek(&self, session: &mut Session, elapsed_us: u64) {
-        let lerp = |from: u64, to: u64| {
-            from + (u128::from(to - from) * u128::from(elapsed_us) / u128::from(self.real_us.max(1))) as u64
-        };
-        if self.to.now_us > self.from.now_us {
-            session.advance(lerp(self.from.now_us, self.to.now_us), MAX_STEPS_PER_FRAME);
-        } else {
-            let step = lerp(self.from.step, self.to.step);
-            session.go_to(CursorPosition { step, now_us: self.from.now_us }, MAX_STEPS_PER_FRAME);
-        }
     }
 }
 
@@ -383,7 +228,7 @@ mod tests {
         session.seek_step(step);
         let end = session.cursor_position();
         session.seek_step(0);
-        let transition = CursorTransition::new(session.run(), session.cursor_position(), &[end], pace);
+        let transition = CursorTransition::new(session, session.cursor_position(), &[end], pace);
         let mut playback = Playback::default();
         playback.set_target(PlaybackTarget::Transition(transition));
         (playback, end)
@@ -401,68 +246,13 @@ mod tests {
     }
 
     #[test]
-    fn transition_decelerates_towards_its_end() {
+    fn transition_waits_for_its_lead_in_and_can_be_paused() {
         let mut session = open_session();
         let (mut playback, end) = start_transition(&mut session, 90, Pace::Normal);
-        let (real_us, positions) = play_until_paused(&mut playback, &mut session);
-        assert_eq!(session.cursor_position(), end);
-        assert!((1_000_000..5_500_000).contains(&real_us), "{real_us} µs");
-        assert!(positions.is_sorted_by_key(|position| position.now_us), "time should never move backwards");
-        let moved = |at: usize| positions[at + 1].now_us - positions[at].now_us;
-        assert!(
-            moved(1) > 10 * moved(positions.len() - 4),
-            "{} and {} µs a frame",
-            moved(1),
-            moved(positions.len() - 4)
-        );
-        // The last message must be visible in flight, so many frames must fall within one latency of the end.
-        let latency_us = session.run().config().network.latency.range_us.end;
-        let near = positions.iter().filter(|position| position.now_us + latency_us > end.now_us).count();
-        assert!(near > 50, "{near} frames");
-    }
-
-    #[test]
-    fn transition_duration_stays_within_pace_bounds() {
-        let mut session = open_session();
-        session.advance(60_000_000, u64::MAX);
-        for step in [9, session.len()] {
-            for pace in [Pace::Normal, Pace::Slow, Pace::Quick] {
-                let (mut playback, end) = start_transition(&mut session, step, pace);
-                let (min_us, max_us) = pace.bounds_us();
-                let (real_us, _) = play_until_paused(&mut playback, &mut session);
-                assert!((min_us..max_us + 2 * FRAME_US).contains(&real_us), "{step} {pace:?}: {real_us} µs");
-                assert_eq!(session.cursor_position(), end);
-            }
-        }
-        let (mut playback, end) = start_transition(&mut session, 40, Pace::Instant);
-        assert_eq!(playback.advance_by(&mut session, 0, RATE), TickOutcome::ReachedTarget);
-        assert_eq!(session.cursor_position(), end);
-    }
-
-    #[test]
-    fn simultaneous_steps_are_shown_one_by_one() {
-        let mut session = open("ball:again;r1;s1;manual;@0+5fire.n1.0;@0+6deliver.n1-n2.1").unwrap();
-        session.play_ahead(u64::MAX, 100);
-        let len = session.len();
-        assert!(len >= 6 && session.end_us() == 0, "{len} steps, {} µs", session.end_us());
-        let (mut playback, _) = start_transition(&mut session, len, Pace::Normal);
-        let (_, positions) = play_until_paused(&mut playback, &mut session);
-        let mut steps: Vec<u64> = positions.iter().map(|position| position.step).collect();
-        steps.dedup();
-        assert_eq!(steps, (0..=len).collect::<Vec<_>>());
-    }
-
-    #[test]
-    fn transition_waits_then_fast_forwards_and_can_be_paused() {
-        let mut session = open_session();
-        let (mut playback, end) = start_transition(&mut session, 90, Pace::Normal);
-        let transition =
-            CursorTransition::new(session.run(), session.cursor_position(), &[end], Pace::Normal);
+        let transition = CursorTransition::new(&session, session.cursor_position(), &[end], Pace::Normal);
         playback.set_target(PlaybackTarget::Transition(transition.with_lead_in()));
-        playback.advance_by(&mut session, LEAD_IN_US - 1, RATE);
-        assert_eq!((session.step(), playback.is_fast_forwarding()), (0, false));
-        playback.advance_by(&mut session, FRAME_US, RATE);
-        assert!(playback.is_fast_forwarding());
+        playback.advance_by(&mut session, SECOND_US - 1, RATE);
+        assert_eq!(session.step(), 0);
         assert!(playback.toggle_transition() && !playback.is_playing());
         assert_eq!(playback.advance_by(&mut session, SECOND_US, RATE), TickOutcome::Idle);
         assert!(playback.toggle_transition());

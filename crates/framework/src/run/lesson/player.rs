@@ -421,7 +421,7 @@ fn rewind_for_transition(
     waypoints: &[CursorPosition],
     pace: Pace,
 ) -> CursorTransition {
-    let transition = CursorTransition::new(session.run(), from, waypoints, pace);
+    let transition = CursorTransition::new(session, from, waypoints, pace);
     session.go_to(from, MAX_UNTIL_STEPS);
     session.discard_future();
     transition

@@ -7,8 +7,8 @@ use faultscope_sim::{Run, ScheduledAction, SimState};
 use super::EpochSpan;
 use crate::lab::Variant;
 
-/// A cursor position within a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A cursor position within a run. Positions are ordered as playback visits them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CursorPosition {
     /// The number of steps before the cursor.
     pub step: u64,

@@ -1,0 +1,52 @@
+//! Pacing: decides how much real time each part of a run gets, from what happens in it.
+//!
+//! Planning has three stages:
+//!
+//! 1. Replaying the run yields *cues*: the flights of foreground messages and the visible changes of nodes.
+//! 2. Cues that only repeat earlier ones are marked as accelerated.
+//! 3. Every other cue gets at least [`MIN_CUE_US`]. Cues that overlap in virtual time share it, and the time
+//!    between cues is compressed.
+//!
+//! The result is a [`CursorTransition`], which [`Playback`](super::playback::Playback) plays.
+
+mod cues;
+mod lookahead;
+mod repetition;
+mod schedule;
+#[cfg(test)]
+mod tests;
+mod transition;
+
+pub use lookahead::last_effect;
+pub(super) use lookahead::next_passage;
+pub use schedule::Subject;
+pub use transition::{CursorTransition, FastForward};
+
+/// The least real time for which a foreground message is in flight or a visible change stays, in microseconds.
+pub const MIN_CUE_US: u64 = 700_000;
+/// The longest real time that a transition takes, including a lead-in, in microseconds.
+pub const MAX_TRANSITION_US: u64 = 20_000_000;
+/// The maximum number of new steps simulated per frame, to keep the page responsive.
+pub const MAX_STEPS_PER_FRAME: u64 = 4_000;
+/// The real time planned for a cue, in microseconds. The margin covers rounding to whole frames.
+const CUE_US: u64 = MIN_CUE_US + 50_000;
+
+/// An adjustment of a transition's duration.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Pace {
+    /// The planned duration, extended by a fifth if it is short.
+    #[default]
+    Normal,
+    /// Twice the planned duration, as far as [`MAX_TRANSITION_US`] allows.
+    Slow,
+    /// At most a second, which is too short to follow messages.
+    Quick,
+    /// No animation.
+    Instant,
+}
+
+impl Pace {
+    /// The keywords that select a non-default pace in a lesson file.
+    pub const KEYWORDS: [(&str, Self); 4] =
+        [("slow", Self::Slow), ("quick", Self::Quick), ("instant", Self::Instant), ("cut", Self::Instant)];
+}

@@ -1,0 +1,129 @@
+//! Divides a part of a run into segments of constant speed, so that each cue gets its real time.
+
+use faultscope_core::collections::{sort, sort_by_key};
+
+use super::cues::{Cue, CueKind};
+use crate::run::session::CursorPosition;
+
+/// The real time that one latency takes between cues, before any compression, in microseconds.
+const IDLE_US_PER_LATENCY: u64 = 300_000;
+/// The real time that an accelerated message adds to the time between cues, in microseconds.
+const IDLE_US_PER_REPEAT: u64 = 100_000;
+/// The longest real time between two cues, in microseconds.
+const MAX_GAP_US: u64 = 2_200_000;
+
+/// What a part of a transition spends its time on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// The pause in which the reader starts on the text.
+    LeadIn,
+    /// Messages of this type are in flight.
+    Message(&'static str),
+    /// A change stays visible. Holds the name of the note, timer, message or action that caused it.
+    Change(&'static str),
+    /// Messages of this type repeat, accelerated.
+    Repetition(&'static str),
+    /// Nothing happens in the foreground.
+    Idle,
+}
+
+/// A constant-speed part of a transition. If its ends are equal, the picture stands still.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Segment {
+    pub(super) from: CursorPosition,
+    pub(super) to: CursorPosition,
+    pub(super) real_us: u64,
+    /// The part of `real_us` that no cue needs.
+    pub(super) idle_us: u64,
+    pub(super) subject: Subject,
+}
+
+impl Segment {
+    pub(super) const fn hold(at: CursorPosition, real_us: u64, subject: Subject) -> Self {
+        Self { from: at, to: at, real_us, idle_us: 0, subject }
+    }
+
+    pub(super) const fn virtual_us(&self) -> u64 {
+        self.to.now_us - self.from.now_us
+    }
+}
+
+/// Returns `value * numerator / denominator`, without intermediate overflow.
+pub(super) fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
+    let scaled = u128::from(value) * u128::from(numerator) / u128::from(denominator.max(1));
+    u64::try_from(scaled).unwrap_or(u64::MAX)
+}
+
+/// Returns the segments between two positions. Cues must be ordered by their start, which is at or after `from`.
+///
+/// Each segment is as slow as the most demanding cue that covers it, so no message crosses a part of its route
+/// faster than it would alone.
+pub(super) fn segments(
+    cues: &[Cue],
+    from: CursorPosition,
+    to: CursorPosition,
+    latency_us: u64,
+) -> Vec<Segment> {
+    let mut shown: Vec<&Cue> = cues.iter().filter(|cue| !cue.is_accelerated && cue.start <= to).collect();
+    sort_by_key(&mut shown, |cue| cue.end.min(to));
+    let mut bounds = vec![from, to];
+    bounds.extend(shown.iter().flat_map(|cue| [cue.start, cue.end.min(to)]));
+    sort(&mut bounds);
+    bounds.dedup();
+    let index_of = |position: CursorPosition| bounds.partition_point(|bound| *bound < position.min(to));
+
+    let segment =
+        |pair: &[CursorPosition]| Segment { to: pair[1], ..Segment::hold(pair[0], 0, Subject::Idle) };
+    let mut moves: Vec<Segment> = bounds.windows(2).map(segment).collect();
+    for cue in &shown {
+        for segment in &mut moves[index_of(cue.start)..index_of(cue.end)] {
+            let real_us = scale(cue.real_us, segment.virtual_us(), cue.end.now_us - cue.since_us);
+            if real_us > segment.real_us {
+                (segment.real_us, segment.subject) = (real_us, subject(cue));
+            }
+        }
+    }
+    moves.iter_mut().for_each(|segment| add_idle_time(segment, cues, latency_us));
+
+    // A cue that takes no virtual time, or a change at the very end, gets its time from a hold.
+    let (mut segments, mut ending) = (Vec::new(), shown.into_iter().peekable());
+    let (mut reached_us, mut elapsed_us) = (Vec::with_capacity(bounds.len()), 0);
+    for (index, &bound) in bounds.iter().enumerate() {
+        reached_us.push(elapsed_us);
+        while let Some(cue) = ending.next_if(|cue| cue.end.min(to) == bound) {
+            let is_partial = cue.kind == CueKind::Message && (cue.start == from || cue.end > to);
+            let missing_us = cue.real_us.saturating_sub(elapsed_us - reached_us[index_of(cue.start)]);
+            if !is_partial && missing_us > 0 {
+                segments.push(Segment::hold(bound, missing_us, subject(cue)));
+                elapsed_us += missing_us;
+            }
+        }
+        if let Some(segment) = moves.get(index) {
+            segments.push(*segment);
+            elapsed_us += segment.real_us - segment.idle_us;
+        }
+    }
+    segments
+}
+
+const fn subject(cue: &Cue) -> Subject {
+    match cue.kind {
+        CueKind::Message => Subject::Message(cue.name),
+        CueKind::Change | CueKind::Fault => Subject::Change(cue.name),
+    }
+}
+
+/// Slows a segment that no cue needs, or only a long flight, so that time is still seen to pass.
+fn add_idle_time(segment: &mut Segment, cues: &[Cue], latency_us: u64) {
+    let later = &cues[cues.partition_point(|cue| cue.start < segment.from)..];
+    let within = later.iter().take_while(|cue| cue.start < segment.to);
+    let mut repeats = within.filter(|cue| cue.is_accelerated && cue.kind == CueKind::Message);
+    let repeats_us =
+        if segment.real_us == 0 { IDLE_US_PER_REPEAT * repeats.clone().count() as u64 } else { 0 };
+    let real_us =
+        scale(IDLE_US_PER_LATENCY, segment.virtual_us(), latency_us).max(repeats_us).min(MAX_GAP_US);
+    if real_us > segment.real_us {
+        (segment.idle_us, segment.real_us) = (real_us - segment.real_us, real_us);
+        segment.subject = repeats.next().map_or(Subject::Idle, |cue| Subject::Repetition(cue.name));
+    }
+}

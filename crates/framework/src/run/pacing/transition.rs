@@ -1,0 +1,223 @@
+//! A planned cursor movement: a mapping from real time to cursor positions.
+
+use std::borrow::Cow;
+
+use faultscope_sim::{Run, RunStats};
+
+use super::cues::{Cue, CueKind, Source};
+use super::schedule::{self, Segment, Subject, scale};
+use super::{MAX_STEPS_PER_FRAME, MAX_TRANSITION_US, Pace, repetition};
+use crate::run::session::{CursorPosition, Session};
+
+/// The real time between showing a text and starting its animation, in microseconds.
+const LEAD_IN_US: u64 = 1_000_000;
+/// The longest transition without its lead-in, in microseconds. The margin covers rounding to whole frames.
+const MAX_PLAYING_US: u64 = MAX_TRANSITION_US - LEAD_IN_US - 100_000;
+/// The duration up to which [`Pace::Normal`] extends a transition, in microseconds.
+const SHORT_US: u64 = 12_000_000;
+/// The longest duration of [`Pace::Quick`], in microseconds.
+const QUICK_US: u64 = 1_000_000;
+/// The most real time that a transition spends between cues, in microseconds.
+const MAX_IDLE_US: u64 = 6_000_000;
+/// The real time between cues that remains when the cues need all the rest, in microseconds.
+const MIN_IDLE_US: u64 = 2_000_000;
+/// The number of steps that are replayed at each end of a long transition. Between them, only actions and
+/// violations are shown, which bounds the cost of planning.
+const MAX_REPLAYED_STEPS: u64 = 6_000;
+/// The real time per latency below which the page reports fast-forwarding, in microseconds.
+const FAST_FORWARD_US_PER_LATENCY: u64 = 100_000;
+/// The shortest segment for which the page reports fast-forwarding, in microseconds.
+const MIN_FAST_FORWARD_US: u64 = 300_000;
+
+/// An animated cursor movement that spends its time on foreground messages and visible changes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CursorTransition {
+    segments: Vec<Segment>,
+    end: CursorPosition,
+    latency_us: u64,
+    /// The statistics at the start, from which repetitions are counted.
+    start_stats: Box<RunStats>,
+    overrun_us: u64,
+}
+
+/// A passage that plays faster than messages can be followed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FastForward {
+    /// Nothing new happens in the foreground.
+    Idle,
+    /// Messages repeat. Holds their type, and how many of it have been sent since the transition began.
+    Repetition(&'static str, u64),
+}
+
+impl FastForward {
+    /// Returns a label such as `AppendEntries × 14` for a repetition. It is the same in every language.
+    pub fn count_label(self) -> Option<String> {
+        let Self::Repetition(name, count) = self else { return None };
+        Some(format!("{name} × {}", crate::lab::units::format_thousands(count)))
+    }
+}
+
+impl CursorTransition {
+    /// Plans a transition that starts at `from` and ends at the last waypoint. What happens at a waypoint is
+    /// never accelerated. Steps that the session has not simulated yet are simulated on a copy.
+    pub fn new(session: &Session, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
+        let end = waypoints.last().copied().unwrap_or(from);
+        let mut run = Cow::Borrowed(session.run());
+        if pace == Pace::Instant || end <= from {
+            return Self::from_segments(&run, Vec::new(), end, end, 1);
+        }
+        if end.step > run.len() {
+            let missing = end.step - run.len();
+            run.to_mut().play_until(u64::MAX, missing);
+        }
+        let source = Source { variant: session.variant(), focus: session.focus(), run: &run };
+        Self::plan(source, from, waypoints, end, pace)
+    }
+
+    pub(super) fn plan(
+        source: Source<'_>,
+        from: CursorPosition,
+        waypoints: &[CursorPosition],
+        end: CursorPosition,
+        pace: Pace,
+    ) -> Self {
+        let mut cues = find_cues(source, from, end);
+        // An awaited state may be visible in ways that no appearance reflects, and so may the action just taken.
+        let entry_at = |position: CursorPosition| {
+            let entry = source.run.index().get((position.step as usize).checked_sub(1)?)?;
+            (entry.at_us == position.now_us).then_some(entry)
+        };
+        let awaited = waypoints.iter().copied().filter(|&at| from < at && entry_at(at).is_some());
+        for at in awaited.chain(entry_at(from).filter(|entry| entry.is_action()).map(|_| from)) {
+            let index = cues.partition_point(|cue| cue.start <= at);
+            cues.insert(index, source.change("until", at.step, at));
+        }
+        repetition::accelerate(&mut cues, waypoints);
+        let segments = schedule::segments(&cues, from, end, source.latency_us());
+        Self::from_segments(source.run, segments, from, end, source.latency_us()).fit(pace)
+    }
+
+    pub(super) fn from_segments(
+        run: &Run,
+        segments: Vec<Segment>,
+        from: CursorPosition,
+        end: CursorPosition,
+        latency_us: u64,
+    ) -> Self {
+        let has_repetition = segments.iter().any(|segment| matches!(segment.subject, Subject::Repetition(_)));
+        let start_stats = if has_repetition { run.state_after(from.step).stats } else { RunStats::default() };
+        Self { segments, end, latency_us, start_stats: Box::new(start_stats), overrun_us: 0 }
+    }
+
+    /// Compresses the time between cues as far as needed, and then scales everything to suit the pace.
+    fn fit(mut self, pace: Pace) -> Self {
+        let idle_us: u64 = self.segments.iter().map(|segment| segment.idle_us).sum();
+        let cues_us = self.real_us() - idle_us;
+        let kept_us = MAX_PLAYING_US.saturating_sub(cues_us).clamp(MIN_IDLE_US, MAX_IDLE_US).min(idle_us);
+        let planned_us = cues_us + kept_us;
+        self.overrun_us = planned_us.saturating_sub(MAX_PLAYING_US);
+        let total_us = match pace {
+            Pace::Normal => (planned_us + planned_us / 5).min(SHORT_US).max(planned_us),
+            Pace::Slow => 2 * planned_us,
+            Pace::Quick | Pace::Instant => planned_us.min(QUICK_US),
+        };
+        for segment in &mut self.segments {
+            let real_us = segment.real_us - segment.idle_us + scale(segment.idle_us, kept_us, idle_us);
+            segment.real_us = scale(real_us, total_us.min(MAX_PLAYING_US), planned_us);
+        }
+        self
+    }
+
+    /// Delays the movement, if there is any, so that the reader can start on the accompanying text.
+    #[must_use]
+    pub fn with_lead_in(mut self) -> Self {
+        if let Some(&Segment { from, .. }) = self.segments.first() {
+            self.segments.insert(0, Segment::hold(from, LEAD_IN_US, Subject::LeadIn));
+        }
+        self
+    }
+
+    /// Returns the position at which the transition ends.
+    pub const fn end(&self) -> CursorPosition {
+        self.end
+    }
+
+    /// Returns the total duration, in microseconds of real time.
+    pub fn real_us(&self) -> u64 {
+        self.segments.iter().map(|segment| segment.real_us).sum()
+    }
+
+    /// Returns by how many microseconds of real time the transition was shortened to fit
+    /// [`MAX_TRANSITION_US`]. Unless this is 0, some cues get less than their minimum.
+    pub const fn overrun_us(&self) -> u64 {
+        self.overrun_us
+    }
+
+    /// Returns the subject and real duration in microseconds of each part, in order.
+    pub fn parts(&self) -> impl Iterator<Item = (Subject, u64)> {
+        self.segments.iter().map(|segment| (segment.subject, segment.real_us))
+    }
+
+    /// Moves the cursor to where it is `elapsed_us` of real time after the start. Returns whether it has reached
+    /// the end. One call simulates a bounded number of steps, so the cursor may need further calls to catch up.
+    pub fn seek(&self, session: &mut Session, elapsed_us: u64) -> bool {
+        let Some((segment, elapsed_us)) = self.segment_at(elapsed_us) else {
+            return session.go_to(self.end, MAX_STEPS_PER_FRAME);
+        };
+        let Segment { from, to, real_us, .. } = *segment;
+        if to.now_us > from.now_us {
+            session
+                .advance(from.now_us + scale(segment.virtual_us(), elapsed_us, real_us), MAX_STEPS_PER_FRAME);
+        } else {
+            let step = from.step + scale(to.step - from.step, elapsed_us, real_us);
+            session.go_to(CursorPosition { step, ..from }, MAX_STEPS_PER_FRAME);
+        }
+        false
+    }
+
+    /// Returns the passage being skipped `elapsed_us` after the start, where the session's cursor must be.
+    pub fn fast_forward(&self, session: &Session, elapsed_us: u64) -> Option<FastForward> {
+        let (segment, _) = self.segment_at(elapsed_us)?;
+        if let Subject::Repetition(name) = segment.subject {
+            let sent = |stats: &RunStats| {
+                stats.messages().iter().find(|kind| kind.name == name).map_or(0, |kind| kind.sent)
+            };
+            return Some(FastForward::Repetition(
+                name,
+                sent(session.stats()).saturating_sub(sent(&self.start_stats)),
+            ));
+        }
+        let is_fast =
+            segment.real_us < scale(FAST_FORWARD_US_PER_LATENCY, segment.virtual_us(), self.latency_us);
+        (segment.subject == Subject::Idle && is_fast && segment.real_us >= MIN_FAST_FORWARD_US)
+            .then_some(FastForward::Idle)
+    }
+
+    /// Returns the segment that plays `elapsed_us` after the start, and for how long it has played.
+    fn segment_at(&self, mut elapsed_us: u64) -> Option<(&Segment, u64)> {
+        for segment in &self.segments {
+            if elapsed_us < segment.real_us {
+                return Some((segment, elapsed_us));
+            }
+            elapsed_us -= segment.real_us;
+        }
+        None
+    }
+}
+
+/// Returns the cues between two positions, replaying a bounded number of steps.
+fn find_cues(source: Source<'_>, from: CursorPosition, to: CursorPosition) -> Vec<Cue> {
+    if to.step - from.step <= 2 * MAX_REPLAYED_STEPS {
+        return source.cues(from, to, false);
+    }
+    let (first, last) = (from.step + MAX_REPLAYED_STEPS, to.step - MAX_REPLAYED_STEPS);
+    let mut cues = source.cues(from, source.position_after(first), false);
+    for (entry, step) in source.run.index().range(first as usize..last as usize).iter().zip(first + 1..) {
+        if entry.is_action() || entry.has_violation() {
+            let cue = source.change(entry.kind.name(), entry.kind as u64, source.position_after(step));
+            cues.push(Cue { kind: if entry.is_action() { CueKind::Fault } else { cue.kind }, ..cue });
+        }
+    }
+    cues.extend(source.cues(source.position_after(last), to, false));
+    cues
+}
