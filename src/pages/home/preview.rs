@@ -1,4 +1,4 @@
-//! A lab's live preview: a real run that plays slowly while visible.
+//! A lab's live preview: a real run that plays, paced like a lab, while visible.
 //!
 //! A preview needs its lab's chunk, so visible previews load one at a time while the page is idle, or at once
 //! on hover. They do not animate off screen, in a hidden tab or under reduced motion. Without a mouse, only
@@ -12,6 +12,7 @@ use faultscope_controller::intent::{Selection, ThemeChoice};
 use faultscope_controller::speed::FrameClock;
 use faultscope_controller::view::home::preview::is_centered;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, PlaybackTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
@@ -27,17 +28,15 @@ use crate::state::preferences::{
     DARK_QUERY, FORCED_COLORS_QUERY, REDUCED_MOTION_QUERY, media_matches, media_query, resolve_theme,
 };
 
-/// The virtual time covered by one loop of a lab card's preview.
-const CARD_SPAN_US: u64 = 900_000;
+/// The virtual time at which a lab card's preview opens, unless its spec has a cursor.
+const CARD_OPENING_US: u64 = 450_000;
 /// The real time taken by one loop of a lab card's preview.
-const CARD_DURATION_US: u64 = 18_000_000;
-/// The real time taken by one loop of a preview that specifies `window_us`.
-const WINDOW_DURATION_US: u64 = 10_000_000;
+const CARD_DURATION_US: u64 = 30_000_000;
+/// The virtual microseconds per real second of a preview that cannot be paced.
+const UNPACED_RATE: u64 = 50_000;
 /// The real time for which the last frame stays before the preview loops.
 const HOLD_US: u64 = 2_500_000;
-/// The maximum number of new steps simulated per frame.
-const MAX_STEPS_PER_FRAME: u64 = 500;
-/// The maximum number of steps simulated to reach the middle of a loop.
+/// The maximum number of steps simulated to reach the middle or the end of a loop.
 const MAX_OPENING_STEPS: u64 = 5_000;
 
 thread_local! {
@@ -91,6 +90,13 @@ pub(super) fn Preview(props: &PreviewProps) -> Html {
     html! { <div class="preview"><canvas ref={player.canvas.node.clone()} aria-hidden="true" /></div> }
 }
 
+/// One pass through a preview's run.
+struct PreviewLoop {
+    playback: Playback,
+    /// The real time until the next pass, in microseconds.
+    remaining_us: u64,
+}
+
 /// Plays a run on a small canvas.
 struct PreviewPlayer {
     run: PreviewRun,
@@ -98,8 +104,8 @@ struct PreviewPlayer {
     session: RefCell<Option<Session>>,
     /// The virtual time at which each loop starts.
     start_us: Cell<u64>,
-    /// The real time since the loop started.
-    elapsed_us: Cell<u64>,
+    /// The loop being played. It is planned in the first frame, so a preview that never animates costs nothing.
+    current_loop: Cell<Option<PreviewLoop>>,
     style: Cell<(Lang, ThemeChoice)>,
     clock: RefCell<FrameClock>,
     frame: RefCell<Option<AnimationFrame>>,
@@ -113,7 +119,7 @@ impl PreviewPlayer {
             canvas: DiagramCanvas::default(),
             session: RefCell::default(),
             start_us: Cell::new(0),
-            elapsed_us: Cell::new(0),
+            current_loop: Cell::new(None),
             style: Cell::default(),
             clock: RefCell::default(),
             frame: RefCell::default(),
@@ -212,17 +218,28 @@ impl PreviewPlayer {
         if self.run.window_us.is_none() && session.step() > session.boot_steps() {
             self.start_us.set(session.now_us());
         } else {
-            let (from_us, until_us) = self.run.window_us.unwrap_or((0, CARD_SPAN_US));
-            self.start_us.set(from_us);
-            self.elapsed_us.set(self.duration_us() / 2);
-            session.advance(u64::midpoint(from_us, until_us), MAX_OPENING_STEPS);
+            self.start_us.set(self.run.window_us.map_or(0, |(from_us, _)| from_us));
+            let middle_us = self.run.window_us.map(|(from_us, until_us)| u64::midpoint(from_us, until_us));
+            session.advance(middle_us.unwrap_or(CARD_OPENING_US), MAX_OPENING_STEPS);
         }
         *self.session.borrow_mut() = Some(session);
     }
 
-    /// Returns the real duration of one loop, in microseconds.
-    fn duration_us(&self) -> u64 {
-        if self.run.window_us.is_some() { WINDOW_DURATION_US } else { CARD_DURATION_US }
+    /// Starts playback from the cursor to the end of the loop.
+    fn start_loop(&self, session: &mut Session) -> PreviewLoop {
+        let mut playback = Playback::default();
+        playback.set_paced(true);
+        let Some((_, until_us)) = self.run.window_us else {
+            playback.set_target(PlaybackTarget::Continuous);
+            return PreviewLoop { playback, remaining_us: CARD_DURATION_US + HOLD_US };
+        };
+        let from = session.cursor_position();
+        session.advance(until_us, MAX_OPENING_STEPS);
+        let transition = CursorTransition::new(session, from, &[session.cursor_position()], Pace::Normal);
+        session.go_to(from, 0);
+        let remaining_us = transition.real_us() + HOLD_US;
+        playback.set_target(PlaybackTarget::Transition(transition));
+        PreviewLoop { playback, remaining_us }
     }
 
     fn request_frame(player: &Rc<Self>) {
@@ -238,19 +255,18 @@ impl PreviewPlayer {
     fn advance(&self, now_ms: f64) {
         let mut session = self.session.borrow_mut();
         let Some(session) = session.as_mut() else { return };
-        let start_us = self.start_us.get();
-        let span_us =
-            self.run.window_us.map_or(CARD_SPAN_US, |(_, until_us)| until_us.saturating_sub(start_us));
-        let duration_us = self.duration_us();
-        let elapsed_us = self.elapsed_us.get() + self.clock.borrow_mut().tick(now_ms);
-        if elapsed_us > duration_us + HOLD_US {
-            self.elapsed_us.set(0);
-            session.seek_time(start_us);
-        } else {
-            self.elapsed_us.set(elapsed_us);
-            session
-                .advance(start_us + span_us * elapsed_us.min(duration_us) / duration_us, MAX_STEPS_PER_FRAME);
+        let real_us = self.clock.borrow_mut().tick(now_ms);
+        let mut current = self.current_loop.take().unwrap_or_else(|| self.start_loop(session));
+        current.remaining_us = current.remaining_us.saturating_sub(real_us);
+        if current.remaining_us == 0 {
+            return session.seek_time(self.start_us.get());
         }
+        if current.remaining_us > HOLD_US {
+            current.playback.advance_by(session, real_us, UNPACED_RATE);
+        } else {
+            current.playback.finish(session);
+        }
+        self.current_loop.set(Some(current));
     }
 
     fn paint(&self) {
