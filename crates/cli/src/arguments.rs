@@ -386,6 +386,9 @@ pub(crate) struct LessonArgs {
     /// Include the answers and solutions in a handout.
     #[arg(long)]
     pub(crate) answers: bool,
+    /// Step to show as a film strip, from 1.
+    #[arg(long, value_name = "N", required_if_eq("format", "film-strip"))]
+    pub(crate) step: Option<usize>,
     /// Size of the diagram in pixels (default: 760x520).
     #[arg(long, value_name = "WIDTHxHEIGHT", value_parser = parse_size)]
     pub(crate) size: Option<(u32, u32)>,
@@ -405,6 +408,8 @@ pub(crate) enum LessonFormat {
     Animation,
     /// Printable HTML file with each step's frame beside its text.
     Handout,
+    /// SVG contact sheet of one step as it plays, at five frames a second.
+    FilmStrip,
     /// URL fragment that carries the lesson.
     Link,
 }

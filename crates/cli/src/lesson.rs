@@ -66,7 +66,7 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
     Ok(outcome)
 }
 
-/// Prints a lesson's animation, handout or link, unless one of its claims fails.
+/// Prints a lesson's animation, handout, film strip or link, unless one of its claims fails.
 fn print_export(
     name: &str,
     source: &str,
@@ -85,12 +85,35 @@ fn print_export(
         let html =
             export::lesson_handout(lab, &lesson, &render_options(args.size, args.lang.into()), answers);
         out.write_all(html.map_err(|error| input_error(name, &error))?.as_bytes())?;
+    } else if let Some(step) = args.step {
+        print_film_strip(name, &lesson, step, args, out)?;
     } else {
         let options = render_options(args.size, args.lang.into());
         let svg = export::lesson_animation(lab, &lesson, &options, args.theme.into());
         out.write_all(svg.map_err(|error| CliError::Input(format!("{name}: {error}")))?.as_bytes())?;
     }
     Ok(CliOutcome::Passed)
+}
+
+/// Prints the film strip of the step with a one-based number.
+fn print_film_strip(
+    name: &str,
+    lesson: &Lesson,
+    step: usize,
+    args: &LessonArgs,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
+    let count = lesson.steps.len();
+    if !(1..=count).contains(&step) {
+        return Err(CliError::Input(format!("--step {step}: {name} has steps 1 to {count}")));
+    }
+    let (mut session, mut player) =
+        catalogue::start_lesson(lesson).map_err(|error| input_error(name, &error))?;
+    for _ in 0..step {
+        player.next(&mut session).map_err(|error| input_error(name, &error))?;
+    }
+    let options = render_options(args.size, args.lang.into());
+    Ok(out.write_all(export::film_strip(&mut session, &player, &options, args.theme.into()).as_bytes())?)
 }
 
 /// Plays a lesson and prints each step.

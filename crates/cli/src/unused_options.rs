@@ -4,8 +4,8 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, RunArgs,
-    RunFormat, TransitionBudget,
+    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, LessonFormat,
+    RunArgs, RunFormat, TransitionBudget,
 };
 
 /// Option names, whether they take effect in this invocation, and the explanation if they do not.
@@ -28,12 +28,15 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             (&["variant", "set", "node", "seed", "until"] as &[_], args.run, "without --run".to_owned()),
             (&["theme"], args.svg.is_some(), "without --svg".to_owned()),
         ],
+        Command::Lesson(args) => {
+            let is_film_strip = args.format == LessonFormat::FilmStrip;
+            vec![(&["step"] as &[_], is_film_strip, "without --format film-strip".to_owned())]
+        }
         Command::FirstFrames { .. }
         | Command::Grade(_)
         | Command::Interpreter { .. }
         | Command::Labs(_)
         | Command::Search(_)
-        | Command::Lesson(_)
         | Command::Tool(_)
         | Command::Why(_) => Vec::new(),
     };

@@ -15,6 +15,7 @@ pub mod intent;
 pub mod layout;
 pub mod lesson;
 pub mod live_region;
+mod motion_clock;
 pub mod notice;
 mod panel_params;
 pub mod progress;

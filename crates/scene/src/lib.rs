@@ -1,7 +1,7 @@
 //! A renderer-independent 2D scene: an ordered, layered list of marks.
 //!
 //! The crate depends only on the standard library. It measures text without a browser, has no notion of
-//! protocols, time or animation, and defines all colours in `theme.rs`.
+//! protocols or time, and defines all colours in `theme.rs`.
 //!
 //! A lab builds a [`Scene`] for one instant of a run. The web app paints it on a canvas, and [`svg()`]
 //! serialises it for golden tests, embed posters and exports. Both render the same marks, so they agree.
@@ -28,6 +28,8 @@ mod color_token;
 mod geometry;
 mod hit;
 mod icon;
+mod identity;
+mod interpolate;
 mod mark;
 mod measure;
 mod rect_layout;
@@ -41,6 +43,7 @@ pub use check::{out_of_view, overlaps};
 pub use color_token::ColorToken;
 pub use geometry::{Point, Rect, Segment, unit_vector};
 pub use icon::{Icon, IconPaint, IconPart};
+pub use identity::{Identity, MarkRole, digest};
 pub use mark::{
     ArcSweep, HALO_WIDTH, HATCH_PITCH, HATCH_WIDTH, HitTarget, Layer, Mark, Shape, Style, arc_sweep,
 };

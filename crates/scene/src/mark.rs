@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::{ColorToken, Icon, Point, Rect, Segment, Text};
+use crate::{ColorToken, Icon, Identity, Point, Rect, Segment, Text};
 
 /// The object that is selected by clicking a mark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -329,6 +329,8 @@ pub struct Mark {
     pub hit_target: HitTarget,
     /// The layer on which the mark is painted.
     pub layer: Layer,
+    /// The identity by which the mark is recognised in another scene.
+    pub identity: Identity,
 }
 
 #[cfg(test)]

@@ -237,7 +237,13 @@ mod tests {
     use crate::{ColorToken, HitTarget, Layer};
 
     fn mark(shape: Shape, style: Style) -> Mark {
-        Mark { shape, style, hit_target: HitTarget::None, layer: Layer::Nodes }
+        Mark {
+            shape,
+            style,
+            hit_target: HitTarget::None,
+            layer: Layer::Nodes,
+            identity: crate::Identity::default(),
+        }
     }
 
     fn check_distance(shape: Shape, style: Style, point: (f64, f64), expected: f64) {

@@ -3,7 +3,9 @@
 use std::borrow::Cow;
 
 use crate::check::text_collision_box;
-use crate::{ColorToken, HitTarget, Icon, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle};
+use crate::{
+    ColorToken, HitTarget, Icon, Identity, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle,
+};
 
 /// The layers in descending priority for keeping text that overlaps.
 const TEXT_PRIORITY: [Layer; Layer::ALL.len()] = [
@@ -133,7 +135,7 @@ impl Scene {
 
     /// Returns a pen that adds marks to `layer` with the given hit target.
     pub fn pen(&mut self, layer: Layer, hit_target: HitTarget) -> Pen<'_> {
-        Pen { marks: &mut self.layers[layer as usize], layer, hit_target }
+        Pen { marks: &mut self.layers[layer as usize], layer, hit_target, identity: Identity::default() }
     }
 
     /// Returns all marks in paint order.
@@ -178,9 +180,16 @@ pub struct Pen<'scene> {
     marks: &'scene mut Vec<Mark>,
     layer: Layer,
     hit_target: HitTarget,
+    identity: Identity,
 }
 
 impl Pen<'_> {
+    /// Sets the identity of subsequent marks.
+    pub fn identify(&mut self, identity: Identity) -> &mut Self {
+        self.identity = identity;
+        self
+    }
+
     /// Sets the hit target for subsequent marks.
     pub fn target(&mut self, hit_target: HitTarget) -> &mut Self {
         self.hit_target = hit_target;
@@ -189,7 +198,8 @@ impl Pen<'_> {
 
     /// Adds any shape.
     pub fn shape(&mut self, shape: Shape, style: Style) -> &mut Self {
-        self.marks.push(Mark { shape, style, hit_target: self.hit_target, layer: self.layer });
+        let Self { hit_target, layer, identity, .. } = *self;
+        self.marks.push(Mark { shape, style, hit_target, layer, identity });
         self
     }
 

@@ -13,6 +13,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::diagram::Frame;
 use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::session::CursorPosition;
 use faultscope_scene::Theme;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
@@ -74,6 +75,7 @@ fn paint_options(props: &BenchProps) -> PaintOptions {
         is_dashboard: false,
         is_playing: true,
         reduce_motion: false,
+        motion_time_us: None,
         hides_answer: false,
         masked_nodes: Vec::new(),
         selection: Selection::Nothing,
@@ -134,7 +136,12 @@ impl Bench {
             &frame,
         );
         let drawn_ms = now_ms();
-        self.canvas.present(scene, options);
+        let position = CursorPosition { step: run.len(), now_us };
+        self.canvas.present(
+            scene,
+            position,
+            &PaintOptions { motion_time_us: Some(now_us), ..options.clone() },
+        );
         let painted_ms = now_ms();
         let spans =
             [painted_ms - start_ms, simulated_ms - start_ms, drawn_ms - simulated_ms, painted_ms - drawn_ms];

@@ -12,8 +12,8 @@ use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::render::diagram::{Frame, render_into};
-use faultscope_framework::run::session::Session;
+use faultscope_framework::render::diagram::{Frame, Motion, render_into};
+use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, Theme, svg};
 use faultscope_sim::NodePosition;
 use serde_json::json;
@@ -47,6 +47,8 @@ pub(crate) struct PaintOptions {
     pub(crate) is_playing: bool,
     /// Whether to jump between steps instead of interpolating.
     pub(crate) reduce_motion: bool,
+    /// The real time that drives movements, in microseconds, or `None` to paint the exact frame.
+    pub(crate) motion_time_us: Option<u64>,
     /// Whether a lesson is asking a question that the diagram must not give away.
     pub(crate) hides_answer: bool,
     /// The nodes whose labels would reveal the answer.
@@ -67,7 +69,13 @@ pub(crate) struct DiagramCanvas {
     is_presentation: Cell<bool>,
     /// The zoom factor in presentation mode, which depends on the canvas's size.
     presentation_zoom: Cell<f64>,
+    /// The true frame, which may differ from the picture while marks are moving.
     scene: RefCell<Option<Scene>>,
+    motion: RefCell<Motion>,
+    /// The value of [`PaintOptions::motion_time_us`] at the previous paint.
+    motion_time_us: Cell<Option<u64>>,
+    /// The lines along which the user has cut the network, in fractions of the size.
+    drawn_partitions: RefCell<Vec<[Point; 2]>>,
     theme: Cell<Theme>,
     lang: Cell<Lang>,
     dragged: Cell<Option<NodePosition>>,
@@ -123,7 +131,7 @@ impl DiagramCanvas {
         let frame = self.frame(session, options);
         let mut scene = self.build_scene(session.into(), &frame);
         options.highlight.outline(&mut scene, session);
-        self.present(scene, options);
+        self.present(scene, session.cursor_position(), options);
     }
 
     /// Builds a world's scene, reusing the previous scene's allocations.
@@ -131,13 +139,18 @@ impl DiagramCanvas {
         render_into(self.scene.take().unwrap_or_default(), frame, options)
     }
 
-    /// Paints a scene and keeps it for hit testing.
-    pub(crate) fn present(&self, mut scene: Scene, options: &PaintOptions) {
+    /// Paints the scene at `position`, with any movements under way, and keeps it for hit testing.
+    pub(crate) fn present(&self, mut scene: Scene, position: CursorPosition, options: &PaintOptions) {
         if let Some((from, to)) = self.gesture.borrow().line() {
             let positions = node_centers(&scene);
             draw_partition_line(&mut scene, from, to, &positions);
         }
-        if let Err(reason) = self.paint_scene(&scene, options.theme) {
+        let before_us = self.motion_time_us.replace(options.motion_time_us);
+        // A dragged node follows the pointer at once.
+        let now_us = options.motion_time_us.filter(|_| self.dragged.get().is_none());
+        let elapsed_us = now_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
+        let picture = self.motion.borrow_mut().advance(&scene, position, elapsed_us);
+        if let Err(reason) = self.paint_scene(&picture, options.theme) {
             self.fall_back_to_list(&reason);
         }
         if !self.has_painted.replace(true)
@@ -179,6 +192,7 @@ impl DiagramCanvas {
             masked_nodes: options.masked_nodes.clone(),
             is_dashboard: options.is_dashboard,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
+            drawn_partitions: self.drawn_partitions.borrow().clone(),
         }
     }
 
@@ -211,6 +225,7 @@ impl DiagramCanvas {
     pub(crate) fn release(&self) {
         *self.painter.borrow_mut() = None;
         *self.scene.borrow_mut() = None;
+        self.motion.take();
         self.size.set((0.0, 0.0));
     }
 
@@ -255,7 +270,14 @@ impl DiagramCanvas {
 
     /// Ends the gesture.
     pub(crate) fn on_release(&self) -> GestureEvent {
-        self.gesture.borrow_mut().on_release()
+        let outcome = self.gesture.borrow_mut().on_release();
+        if let GestureEvent::Cut(from, to) = outcome {
+            let (width, height) = self.size.get();
+            self.drawn_partitions
+                .borrow_mut()
+                .push([from, to].map(|end| Point::new(end.x / width, end.y / height)));
+        }
+        outcome
     }
 
     /// Takes the dragged node and its final position.

@@ -106,6 +106,8 @@ struct PreviewPlayer {
     start_us: Cell<u64>,
     /// The loop being played. It is planned in the first frame, so a preview that never animates costs nothing.
     current_loop: Cell<Option<PreviewLoop>>,
+    /// The real time for which the preview has played, over all loops.
+    played_us: Cell<u64>,
     style: Cell<(Lang, ThemeChoice)>,
     clock: RefCell<FrameClock>,
     frame: RefCell<Option<AnimationFrame>>,
@@ -120,6 +122,7 @@ impl PreviewPlayer {
             session: RefCell::default(),
             start_us: Cell::new(0),
             current_loop: Cell::new(None),
+            played_us: Cell::new(0),
             style: Cell::default(),
             clock: RefCell::default(),
             frame: RefCell::default(),
@@ -199,12 +202,12 @@ impl PreviewPlayer {
             return Self::enqueue(player);
         }
         player.canvas.fit();
-        player.paint();
         if !should_animate(&element) {
             player.stop();
         } else if player.frame.borrow().is_none() {
             Self::request_frame(player);
         }
+        player.paint();
     }
 
     fn open(&self) {
@@ -256,6 +259,7 @@ impl PreviewPlayer {
         let mut session = self.session.borrow_mut();
         let Some(session) = session.as_mut() else { return };
         let real_us = self.clock.borrow_mut().tick(now_ms);
+        self.played_us.set(self.played_us.get() + real_us);
         let mut current = self.current_loop.take().unwrap_or_else(|| self.start_loop(session));
         current.remaining_us = current.remaining_us.saturating_sub(real_us);
         if current.remaining_us == 0 {
@@ -279,6 +283,7 @@ impl PreviewPlayer {
             is_dashboard: false,
             is_playing: true,
             reduce_motion: false,
+            motion_time_us: self.frame.borrow().is_some().then(|| self.played_us.get()),
             hides_answer: false,
             masked_nodes: Vec::new(),
             selection: Selection::Nothing,

@@ -7,6 +7,7 @@ use faultscope_framework::run::session::Session;
 use super::Controller;
 use super::publish::Cause;
 use super::run_until::PendingSearch;
+use crate::motion_clock::MotionClock;
 use crate::notice::Notice;
 use crate::speed::{self, FrameClock};
 
@@ -18,6 +19,7 @@ pub(super) struct Player {
     /// Whether the user has set the speed. Until then, a lesson goal may set it.
     pub(super) is_speed_chosen: bool,
     pub(super) clock: FrameClock,
+    pub(super) motion: MotionClock,
     /// Whether the page has been asked for a frame that has not yet come.
     pub(super) is_frame_pending: bool,
 }
@@ -30,6 +32,7 @@ impl Default for Player {
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
             clock: FrameClock::default(),
+            motion: MotionClock::default(),
             is_frame_pending: false,
         }
     }
@@ -60,6 +63,17 @@ impl Player {
 }
 
 impl Controller {
+    /// Returns the real time for the diagram's movements, in microseconds from an arbitrary start, or `None` if the
+    /// diagram must show the exact frame: after a pause or a seek, and under reduced motion.
+    pub const fn motion_time_us(&self) -> Option<u64> {
+        let is_running = self.player.playback.is_playing() || self.player.motion.is_settling();
+        if is_running && !self.environment.prefers_reduced_motion {
+            Some(self.player.motion.now_us())
+        } else {
+            None
+        }
+    }
+
     /// Starts playback.
     pub(super) fn play(&mut self) {
         self.start_playback(PlaybackTarget::Continuous);
@@ -126,6 +140,8 @@ impl Controller {
     pub(super) fn on_frame(&mut self, now_ms: f64) -> Cause {
         self.player.is_frame_pending = false;
         let real_us = self.player.clock.tick(now_ms);
+        let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
+        self.player.motion.tick(real_us, is_moving);
         let is_refresh_due = match self.advance_playback(real_us) {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.

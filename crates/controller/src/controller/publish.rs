@@ -26,7 +26,7 @@ pub(super) enum Cause {
     Scrub,
     /// A frame of playback, and whether the panels are due for a refresh.
     Frame { is_refresh_due: bool },
-    /// A frame in which only the comparison run moves.
+    /// A frame in which only the comparison run or the diagram's marks move.
     IdleFrame,
 }
 
@@ -82,6 +82,11 @@ impl Controller {
     /// Adds the effects that bring the page up to date with the state.
     pub(super) fn publish(&mut self, before: &Snapshot, cause: Cause) {
         let is_edited = std::mem::take(&mut self.run.is_edited) || self.linked_panels() != before.panels;
+        // Movements outlast playback only if it ends by itself.
+        let is_interrupted = before.is_moving || self.run.read().cursor_position() != before.cursor;
+        if matches!(cause, Cause::Request | Cause::Scrub | Cause::Load) && is_interrupted {
+            self.player.motion.stop();
+        }
         let refreshes = match cause {
             Cause::Request => is_edited || self.has_come_to_rest(before),
             Cause::Refresh | Cause::Load => true,
@@ -136,7 +141,8 @@ impl Controller {
     /// Requests a frame if anything is moving and the page is visible.
     fn schedule_frame(&mut self) {
         let is_behind = self.comparison.as_ref().is_some_and(|comparison| comparison.is_behind);
-        let needs_frame = (self.player.playback.is_moving() || is_behind) && !self.environment.is_hidden;
+        let is_moving = self.player.playback.is_moving() || self.player.motion.is_settling() || is_behind;
+        let needs_frame = is_moving && !self.environment.is_hidden;
         if !needs_frame {
             self.player.clock.reset();
         }

@@ -6,5 +6,6 @@ mod driver;
 mod effects;
 mod exercises;
 mod lessons;
+mod motion;
 mod undo;
 mod user_lessons;

@@ -1,6 +1,7 @@
 //! The summary of a node that all views share ([`NodeAppearance`]), and the options for rendering a frame.
 
 use faultscope_core::NodeId;
+use faultscope_scene::Point;
 
 use crate::lab::i18n::Lang;
 
@@ -192,4 +193,7 @@ pub struct RenderOptions {
     pub is_dashboard: bool,
     /// Positions of dragged nodes, in thousandths of the width and height.
     pub dragged: Vec<(NodeId, u16, u16)>,
+    /// The ends of lines that the user has drawn, in fractions of the width and height. A partition is shown along
+    /// the latest one that separates its sides.
+    pub drawn_partitions: Vec<[Point; 2]>,
 }

@@ -5,6 +5,9 @@
 //! shortens text and aggregates data instead, so disjoint rectangles give a diagram without overlaps. The
 //! renderer then moves dragged nodes and adds partitions and messages.
 //!
+//! During playback, marks move from one frame to the next. Widgets identify their own marks for that; a lab can add
+//! [`Chip::with_datum`], [`WidgetPainter::named`] and [`WidgetPainter::exact`].
+//!
 //! Lengths are pixels. The area is between [`MIN_SIZE`] and about [`MAX_SIZE`]; outside that range, and for
 //! previews, the renderer scales the finished picture.
 
@@ -18,8 +21,12 @@ mod text;
 mod tint;
 mod track;
 
+use std::hash::Hash;
+
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Scene, Style};
+use faultscope_scene::{
+    ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Scene, Style, digest,
+};
 use faultscope_sim::{Evidence, EvidenceKey, MonitorStatus, Node, Property, PropertyId, World};
 
 pub use self::chart::{Chart, Series};
@@ -108,11 +115,21 @@ pub struct Diagram<'a> {
     pub(crate) links: Vec<(NodeId, NodeId, Style)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
     pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
+    /// The areas set aside for nodes' captions and data, whether or not they are in use.
+    pub(crate) panels: Vec<(Rect, NodeId)>,
 }
 
 impl<'a> Diagram<'a> {
     pub(crate) fn new(scene: Scene, source: DiagramInputs<'a>, options: &'a RenderOptions) -> Self {
-        Self { options, source, scene, placements: Vec::new(), links: Vec::new(), occupied: Vec::new() }
+        Self {
+            options,
+            source,
+            scene,
+            placements: Vec::new(),
+            links: Vec::new(),
+            occupied: Vec::new(),
+            panels: Vec::new(),
+        }
     }
 
     /// Returns the area to draw in.
@@ -192,6 +209,15 @@ impl<'a> Diagram<'a> {
         self.links.push((from, to, style));
     }
 
+    /// Sets `rect` aside for a node's caption and data, so that partitions are drawn around it. It must not depend on
+    /// the node's state, or they would move. A caption sets its own rectangle aside, unless that is within a panel.
+    pub fn panel(&mut self, id: NodeId, rect: Rect) {
+        if rect.area() > 0.0 && !self.panels.iter().any(|(known, _)| known.inflated(1.0).contains_rect(rect))
+        {
+            self.panels.push((rect, id));
+        }
+    }
+
     /// Returns whether `rect` is in view and covers no text, chip or node.
     pub fn is_free(&self, rect: Rect) -> bool {
         self.is_uncovered(rect) && !self.placements.iter().any(|other| other.bounds.intersects(rect))
@@ -216,6 +242,7 @@ pub struct WidgetPainter<'a> {
     occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
     owner: Option<NodeId>,
     layer: Layer,
+    identity: Identity,
 }
 
 impl<'a> WidgetPainter<'a> {
@@ -224,7 +251,7 @@ impl<'a> WidgetPainter<'a> {
         occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
         owner: Option<NodeId>,
     ) -> Self {
-        Self { scene, occupied, owner, layer: Layer::Strips }
+        Self { scene, occupied, owner, layer: Layer::Strips, identity: Identity::default() }
     }
 
     /// Draws below all nodes and messages instead of above the nodes.
@@ -233,9 +260,34 @@ impl<'a> WidgetPainter<'a> {
         Self { layer: Layer::Links, ..self }
     }
 
+    /// Names what is drawn next, so that it moves to its new place and size however much those change. Widgets
+    /// under different names are never mistaken for each other. A name need only be unique for its owner.
+    #[must_use]
+    pub fn named(self, name: impl Hash) -> Self {
+        Self { identity: Identity { name: digest(name), ..self.identity }, ..self }
+    }
+
+    /// Draws marks that are never interpolated: those that move with virtual time, and crowds of dots.
+    #[must_use]
+    pub fn exact(self) -> Self {
+        Self { identity: Identity::EXACT, ..self }
+    }
+
+    /// Returns a painter for one part of a widget, with a name within this painter's.
+    fn part(&mut self, name: u32, datum: u32, role: MarkRole) -> WidgetPainter<'_> {
+        let identity = match self.identity.role {
+            MarkRole::Exact => Identity::EXACT,
+            _ => Identity { name: digest((self.identity.name, name)), datum, role },
+        };
+        WidgetPainter { scene: self.scene, occupied: self.occupied, identity, ..*self }
+    }
+
     /// Returns a pen for shapes that no widget provides. Use [`WidgetPainter::text`] for text.
     pub fn pen(&mut self) -> Pen<'_> {
-        self.scene.pen(self.layer, self.owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code())))
+        let target = self.owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
+        let mut pen = self.scene.pen(self.layer, target);
+        pen.identify(self.identity);
+        pen
     }
 
     /// Keeps message labels away from `rect`.

@@ -4,16 +4,19 @@
 mod drag;
 mod legend;
 mod messages;
+mod motion;
 mod partitions;
+mod pills;
 mod route;
 #[cfg(test)]
 mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Shape, Style};
+use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Scene, Shape, Style};
 use faultscope_sim::{Node, SimState, World};
 pub use legend::{LegendEntry, legend};
+pub use motion::{MOVEMENT_US, Motion};
 
 use self::route::Route;
 use crate::lab::appearance::{RenderOptions, ScreenClass};
@@ -110,9 +113,11 @@ pub fn outline(scene: &mut Scene, target: HitTarget) {
     let is_box = is_box.is_some_and(|mark| !matches!(mark.shape, Shape::Circle { .. }));
     let outline = body.inflated(OUTLINE_OFFSET_PX);
     let corner = if is_box { 2.0 * OUTLINE_OFFSET_PX } else { outline.height / 2.0 };
+    let identity =
+        if matches!(target, HitTarget::Node(_)) { Identity::named(target) } else { Identity::EXACT };
     // The outline lies under labels, so that it covers no text.
     let style = Style::stroke(ColorToken::Accent, 7.0).faded(0.45);
-    scene.pen(Layer::Links, HitTarget::None).rect(outline, corner, style);
+    scene.pen(Layer::Links, HitTarget::None).identify(identity).rect(outline, corner, style);
 }
 
 /// Returns the factor by which the picture is scaled after layout.

@@ -22,6 +22,7 @@
 //! SVG, and [`lesson_handout`] HTML. [`run_file`] saves the run for [`crate::run::import`].
 
 mod animation;
+mod film_strip;
 mod handout;
 mod mermaid;
 mod shiviz;
@@ -34,6 +35,7 @@ pub use animation::{
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
 use faultscope_sim::{Payload, Property, PropertyKind, REVISION, SentMessage, SimState, Step, StepKind};
+pub use film_strip::film_strip;
 pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
 use serde_json::{Map, Value, json};

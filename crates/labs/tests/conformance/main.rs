@@ -21,6 +21,7 @@ mod reported_runs;
 mod request_liveness;
 mod rules;
 mod sources;
+mod stability;
 mod statistics;
 mod time_travel;
 mod translations;
@@ -54,6 +55,7 @@ fn main() -> ExitCode {
         request_liveness::CHECKS,
         rules::CHECKS,
         sources::CHECKS,
+        stability::CHECKS,
         statistics::CHECKS,
         time_travel::CHECKS,
         translations::CHECKS,

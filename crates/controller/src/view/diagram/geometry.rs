@@ -1,7 +1,7 @@
 //! Positions and hit targets in a painted diagram.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
+use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, TextStyle};
 use faultscope_sim::NodePosition;
 
 use crate::actions;
@@ -61,7 +61,7 @@ pub fn draw_partition_line(scene: &mut Scene, from: Point, to: Point, nodes: &[(
         _ => String::new(),
     };
     let mut pen = scene.pen(Layer::Selection, HitTarget::None);
-    pen.line(from, to, style);
+    pen.identify(Identity::EXACT).line(from, to, style);
     for end in [from, to] {
         pen.line(end + bar, end - bar, Style::stroke(ColorToken::Danger, 2.0));
     }

@@ -1,6 +1,6 @@
 //! A small time-series chart.
 
-use faultscope_scene::{ColorToken, Point, Rect, Style};
+use faultscope_scene::{ColorToken, Identity, Point, Rect, Style};
 
 use super::{TimeAxis, Tint, WidgetPainter, font};
 use crate::lab::units::format_thousands;
@@ -72,7 +72,8 @@ impl WidgetPainter<'_> {
             let to_point = |(at_us, value)| Point::new(chart.axis.x(rect, at_us), y(value));
             let points: Vec<Point> = visible(series).into_iter().map(to_point).collect();
             if points.len() > 1 {
-                self.pen().polyline(&points, false, Style::stroke(series.tint.stroke(), 2.0).rounded());
+                let style = Style::stroke(series.tint.stroke(), 2.0).rounded();
+                self.pen().identify(Identity::EXACT).polyline(&points, false, style);
             }
         }
         let mut free_x = rect.x;

@@ -1,8 +1,9 @@
 //! Chips, each of which is one datum, and strips, which are logs or queues of chips.
 
+use std::hash::Hash;
 use std::ops::Range;
 
-use faultscope_scene::{ColorToken, Icon, Pen, Point, Rect, Style};
+use faultscope_scene::{ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -31,6 +32,8 @@ pub struct Chip {
     pub tint: Tint,
     /// The datum's state, which selects the fill and outline style.
     pub state: ChipState,
+    /// The digest of the key given to [`Chip::with_datum`].
+    pub datum: Option<u32>,
 }
 
 impl Chip {
@@ -39,13 +42,26 @@ impl Chip {
 
     /// Creates a stored datum.
     pub fn new(label: impl Into<String>, tint: Tint) -> Self {
-        Self { label: label.into(), tint, state: ChipState::Stored }
+        Self { label: label.into(), tint, state: ChipState::Stored, datum: None }
     }
 
     /// Sets the state.
     #[must_use]
     pub fn with_state(self, state: ChipState) -> Self {
         Self { state, ..self }
+    }
+
+    /// Identifies the datum by `key` instead of by its label. During playback, a chip that appears with a key
+    /// travels from the message that delivered that key, or else from where it was drawn before. Give no key to a
+    /// placeholder for a datum that has not arrived.
+    #[must_use]
+    pub fn with_datum(self, key: impl Hash) -> Self {
+        Self { datum: Some(digest(key)), ..self }
+    }
+
+    /// Returns the digest of the datum's key or, if it has none, of its label.
+    pub(crate) fn digest(&self) -> u32 {
+        self.datum.unwrap_or_else(|| digest(&self.label))
     }
 
     /// Marks the datum as pending if `is_pending` is true.
@@ -129,8 +145,18 @@ const CELL_GAP: f64 = 3.0;
 impl WidgetPainter<'_> {
     /// Draws a chip that fills the rectangle.
     pub fn chip(&mut self, rect: Rect, chip: &Chip) {
+        self.identified_chip(rect, chip, 0, MarkRole::Chip);
+    }
+
+    /// Draws a chip, with the given name and role unless it has a key.
+    fn identified_chip(&mut self, rect: Rect, chip: &Chip, name: u32, role: MarkRole) {
         if rect.width >= 1.0 && rect.height >= 1.0 {
-            chip.draw(&mut self.pen(), rect);
+            let mut part = match chip.datum {
+                _ if chip.state == ChipState::Absent => self.part(name ^ chip.digest(), 0, role),
+                Some(datum) => self.part(0, datum, MarkRole::Datum),
+                None => self.part(name, chip.digest(), role),
+            };
+            chip.draw(&mut part.pen(), rect);
             self.reserve(rect);
         }
     }
@@ -169,15 +195,18 @@ impl WidgetPainter<'_> {
         for index in window.indices() {
             let Some(slot) = window.cell(rect, index) else { continue };
             match cell(index) {
-                Some(chip) => self.chip(slot, &chip),
-                None => _ = self.pen().rect(slot, 3.0, Style::fill(ColorToken::Sunk).faded(0.6)),
+                Some(chip) => self.identified_chip(slot, &chip, index as u32, MarkRole::Cell),
+                None => {
+                    let style = Style::fill(ColorToken::Sunk).faded(0.6);
+                    self.part(index as u32, 0, MarkRole::Cell).pen().rect(slot, 3.0, style);
+                }
             }
         }
     }
 
     /// Draws a bar across a strip or tally at `x`, such as the commit index. It overhangs by 3 px.
     pub fn marker(&mut self, rect: Rect, x: f64, color: ColorToken) {
-        self.pen().line(
+        self.part(digest(color), 0, MarkRole::Plain).pen().line(
             Point::new(x, rect.y - 3.0),
             Point::new(x, rect.bottom() + 3.0),
             Style::stroke(color, 2.0),
@@ -189,7 +218,8 @@ impl WidgetPainter<'_> {
     pub fn cursor(&mut self, row: Rect, x: f64, label: &str, tint: Tint, is_above: bool) {
         let (from, tip) = if is_above { (row.y, row.bottom() - 1.0) } else { (row.bottom(), row.y + 1.0) };
         let color = if tint == Tint::Neutral { ColorToken::Ink } else { tint.stroke() };
-        self.pen().arrowhead(Point::new(x, from), Point::new(x, tip), 8.0, 9.0, Style::fill(color));
+        let mut pointer = self.part(digest(color), 0, MarkRole::Plain);
+        pointer.pen().arrowhead(Point::new(x, from), Point::new(x, tip), 8.0, 9.0, Style::fill(color));
         let width = font::CAPTION.width_of(label);
         let sides = [(x - 7.0 - width, font::CAPTION.end()), (x + 7.0, font::CAPTION)];
         let free = sides.into_iter().map(|(x, font)| (Rect { x, width, ..row }, font)).find(|(rect, _)| {
@@ -197,7 +227,7 @@ impl WidgetPainter<'_> {
                 && !self.occupied.iter().any(|(other, _)| other.intersects(rect.inset(0.0, 0.5)))
         });
         if let Some((rect, font)) = free {
-            self.text(rect, label, font, tint.text());
+            self.part(digest(color), 0, MarkRole::Plain).text(rect, label, font, tint.text());
         }
         self.reserve(Rect { x: x - 5.0, width: 10.0, ..row });
     }

@@ -1,6 +1,6 @@
 //! Widgets for quantities: tallies of votes, bars, stacks of coins and hash rings.
 
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style};
+use faultscope_scene::{ColorToken, Icon, MarkRole, Point, Rect, Segment, Style, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -62,11 +62,14 @@ impl WidgetPainter<'_> {
         let radius = pitch / 2.0 - 1.5;
         for (index, vote) in votes.iter().enumerate() {
             let gap = if threshold > 0 && index >= threshold { THRESHOLD_GAP } else { 0.0 };
-            self.vote(Point::new(rect.x + (index as f64 + 0.5) * pitch + gap, rect.center().y), radius, vote);
+            let center = Point::new(rect.x + (index as f64 + 0.5) * pitch + gap, rect.center().y);
+            let name = if vote.label.is_empty() { index as u32 } else { digest(&vote.label) };
+            let datum = u32::from(vote.state != VoteState::Missing);
+            self.part(name, datum, MarkRole::Vote).vote(center, radius, vote);
         }
         if (1..=votes.len()).contains(&threshold) {
             let x = rect.x + threshold as f64 * pitch + THRESHOLD_GAP / 2.0;
-            self.marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
+            self.part(0, 0, MarkRole::Plain).marker(rect.centered(0.0, 2.0 * radius), x, ColorToken::Ink);
         }
         let width = votes.len() as f64 * pitch + THRESHOLD_GAP;
         self.reserve(Rect { width, ..rect });
@@ -102,12 +105,12 @@ impl WidgetPainter<'_> {
     /// fractions of the width.
     pub fn bar(&mut self, mut rect: Rect, filled: f64, pending: f64, tint: Tint) {
         let (width, corner) = (rect.width, 2.0);
-        let mut pen = self.pen();
-        pen.rect(rect, corner, Style::fill(ColorToken::Sunk));
+        self.pen().rect(rect, corner, Style::fill(ColorToken::Sunk));
         let outline = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0).dashed(3.0, 2.0);
         for (fraction, style) in [(filled, Style::fill(tint.stroke())), (pending, outline)] {
             if fraction > 0.0 {
-                pen.rect(rect.take_left(width * fraction), corner, style);
+                let mut part = self.part(digest((style.fill, style.stroke)), 0, MarkRole::Extent);
+                part.pen().rect(rect.take_left(width * fraction), corner, style);
             }
         }
     }
@@ -137,19 +140,23 @@ impl WidgetPainter<'_> {
             let lift = if is_moving && pending < 0 { LIFT } else { 0.0 };
             let top = rect.bottom() - 2.0 * depth - (index + 1) as f64 * THICKNESS - lift;
             let coin = Rect { y: top, height: 2.0 * depth + THICKNESS, ..rect };
-            self.pen().path(cylinder(coin, depth), style);
+            // An outline is not yet a coin, so the coin that replaces it drops in.
+            let role = if is_moving && pending > 0 { MarkRole::Plain } else { MarkRole::Coin };
+            self.part(index as u32, 0, role).pen().path(cylinder(coin, depth), style);
         }
     }
 
     /// Draws a ring of owners' ranges, `width` pixels thick. Ranges that are long enough are separated by gaps.
     pub fn hash_ring(&mut self, center: Point, radius: f64, width: f32, arcs: &[HashRingArc]) {
         let gap = 2.0 / (std::f64::consts::TAU * radius.max(1.0));
-        let mut pen = self.pen();
         for arc in arcs {
             let gap = if arc.sweep > 6.0 * gap && arc.sweep < 1.0 { gap } else { 0.0 };
             let style = Style::stroke(arc.tint.stroke(), width);
             let style = if arc.is_pending { style.dashed(6.0, 4.0) } else { style };
-            pen.arc(center, radius, arc.start + gap / 2.0, arc.sweep - gap, style);
+            // A range that changes is a new mark, which extends over the old one and so leaves no hole in the ring.
+            let name = digest((arc.start.to_bits(), arc.sweep.to_bits(), style.stroke, arc.is_pending));
+            let mut part = self.part(name, 0, MarkRole::Extent);
+            part.pen().arc(center, radius, arc.start + gap / 2.0, arc.sweep - gap, style);
         }
     }
 }

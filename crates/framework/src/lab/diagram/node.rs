@@ -2,7 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_scene::{
-    Anchor, ColorToken, HitTarget, Icon, Layer, Mark, Pen, Point, Rect, Shape, Style, TextStyle,
+    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, MarkRole, Pen, Point, Rect, Shape, Style,
+    TextStyle,
 };
 use faultscope_sim::{Node, Status};
 
@@ -54,6 +55,9 @@ pub struct NodeStyle {
 const MIN_LABELED_RADIUS: f64 = 9.0;
 /// The remaining fraction of a timer below which its arc turns red.
 const URGENT_FRACTION: f64 = 0.15;
+
+/// The identity of the shapes that make up a node's body.
+const BODY: Identity = Identity { name: 1, datum: 0, role: MarkRole::Plain };
 
 fn is_down(status: Status) -> bool {
     matches!(status, Status::Down | Status::Absent)
@@ -183,6 +187,7 @@ impl<'a> Diagram<'a> {
     /// the name if the disc shows an icon instead.
     pub fn caption(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle, anchor: Anchor) {
         let Some(node) = self.source.world.node(id) else { return };
+        self.panel(id, rect);
         let (status, color) = self.status(node, style);
         let title = self.title(node, style, rect.width);
         let mut widgets = self.name_widgets(id);
@@ -235,11 +240,11 @@ impl<'a> Diagram<'a> {
         let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
         let now_us = self.now_us();
         let mut widgets = self.name_widgets(node.id);
-        draw_disc(&mut widgets.pen(), center, radius, node.status, style);
+        draw_disc(widgets.pen().identify(BODY), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
             let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
             let remaining = timer.fires_us.saturating_sub(now_us).min(total_us) as f64 / total_us as f64;
-            draw_timer_arc(&mut widgets.pen(), center, outer - 2.0, remaining);
+            draw_timer_arc(widgets.pen().identify(Identity::EXACT), center, outer - 2.0, remaining);
         }
         let mut inside = Rect::from_center(center, 2.0 * radius, (1.4 * radius).clamp(13.0, 36.0));
         let name = node.id.to_string();
@@ -273,7 +278,7 @@ impl<'a> Diagram<'a> {
         let (status, color) = self.status(node, style);
         let title = self.title(node, style, rect.width / 2.0);
         let mut widgets = self.name_widgets(node.id);
-        widgets.pen().rect(rect, 6.0, body_style(node.status, style));
+        widgets.pen().identify(BODY).rect(rect, 6.0, body_style(node.status, style));
         if is_down(node.status) && rect.height >= 16.0 {
             widgets.pen().rect(
                 rect.inset(5.0, 5.0_f64.min((rect.height - 14.0) / 2.0)),
@@ -329,14 +334,15 @@ impl<'a> Diagram<'a> {
                 header.at(1.0, 1.0),
             ];
             walls = walls.inset(4.0, 0.0);
-            widgets.pen().rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
+            let mut pen = widgets.pen();
+            pen.identify(BODY).rect(walls, 0.0, body).polyline(&outline, true, trim).rect(footer, 0.0, trim);
             if is_down(node.status) {
                 widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
             }
             corner = header.at(1.0, 0.0) + Point::new(-4.0, -4.0);
         } else {
             let depth = (rect.width / 10.0).min(9.0);
-            widgets.pen().path(cylinder(rect, depth), body);
+            widgets.pen().identify(BODY).path(cylinder(rect, depth), body);
             corner = walls.take_top(2.0 * depth + 1.0).at(1.0, 0.3) + Point::new(-4.0, 0.0);
             walls.take_bottom(0.7 * depth);
             if is_down(node.status) {
@@ -368,6 +374,7 @@ impl<'a> Diagram<'a> {
         let mut pen = self.scene.pen(Layer::Labels, HitTarget::Node(node.id.code()));
         for (index, (_, icon, color)) in badges.into_iter().filter(|(is_shown, ..)| *is_shown).enumerate() {
             let at = corner - Point::new(17.0 * index as f64, 0.0);
+            pen.identify(Identity::named((icon as u8, color)));
             draw_badge(&mut pen, Rect::from_center(at, 20.0, 20.0).moved_into(view).center(), icon, color);
         }
     }

@@ -1,6 +1,6 @@
 //! Tracks, which show phases, spans and pulses over time.
 
-use faultscope_scene::{ColorToken, Point, Rect, Style};
+use faultscope_scene::{ColorToken, MarkRole, Point, Rect, Style};
 
 use super::{Chip, Tint, WidgetPainter, font};
 
@@ -68,7 +68,7 @@ impl WidgetPainter<'_> {
 
     /// Draws an interval, such as a lease, as a chip. Nothing is drawn outside the axis.
     pub fn span(&mut self, rect: Rect, axis: TimeAxis, (from_us, until_us): (u64, u64), chip: &Chip) {
-        self.chip(axis.span(rect, from_us, until_us), chip);
+        self.part(0, 0, MarkRole::Exact).chip(axis.span(rect, from_us, until_us), chip);
     }
 
     /// Draws a line up to `now_us` with a pulse at each of `times_us`, which must be in ascending order.
@@ -84,6 +84,10 @@ impl WidgetPainter<'_> {
             }
         }
         points.push(Point::new(end, base.y));
-        self.pen().polyline(&points, false, Style::stroke(tint.stroke(), 1.5).rounded());
+        self.part(0, 0, MarkRole::Exact).pen().polyline(
+            &points,
+            false,
+            Style::stroke(tint.stroke(), 1.5).rounded(),
+        );
     }
 }

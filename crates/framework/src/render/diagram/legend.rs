@@ -1,9 +1,10 @@
 //! The diagram's legend: a sample of each symbol with its meaning. Labs describe their own symbols in
 //! [`crate::lab::Lab::legend`]; the common ones are described here.
 
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Point, Rect, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, MarkRole, Point, Rect, Scene, Style};
 use faultscope_sim::Status;
 
+use super::pills::Pill;
 use super::{messages, partitions};
 use crate::lab::Lab;
 use crate::lab::appearance::{LegendSymbol, Outline};
@@ -135,7 +136,8 @@ fn draw_common_symbol(common: CommonSymbol) -> Scene {
     let (status, icon, color) = match common {
         CommonSymbol::Message => {
             for (row, is_reply) in [(0, false), (1, true)] {
-                messages::paint_pill(&mut pen, area.row(row, 2, 4.0).inset(6.0, 0.0), " ", None, is_reply);
+                let bounds = area.row(row, 2, 4.0).inset(6.0, 0.0);
+                Pill { label: " ", payload: None }.paint(&mut pen, bounds, is_reply, MarkRole::Exact);
             }
             return scene;
         }

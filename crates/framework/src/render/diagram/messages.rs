@@ -2,13 +2,14 @@
 //! are filled and responses hollow. A lost message ends in a cross that fades out.
 
 use faultscope_core::collections::{sort, sort_by_key};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Layer, Pen, Point, Rect, Style};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
 use faultscope_sim::{DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
 use super::partitions::PartitionShape;
+use super::pills::{Flight, body_style};
 use super::route::Route;
 use crate::lab::Variant;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
+use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
 use crate::run::focus::Focus;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
@@ -21,7 +22,6 @@ const MAX_TRAILS: usize = 24;
 const MAX_STYLED_MESSAGES: usize = 200;
 /// The maximum number of queued messages drawn apart. Further ones overlap the last.
 const MAX_VISIBLE_QUEUE: usize = 6;
-const PILL_HEIGHT: f64 = 22.0;
 
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
@@ -43,7 +43,8 @@ pub(super) fn draw(
         .map(|message| focus.message_style(variant, world, message, diagram.lang()))
         .collect();
     let foreground = styles.iter().filter(|style| !style.is_background).count();
-    let mut pills_left = if foreground > MAX_TRAILS { 0 } else { MAX_PILLS };
+    let obstacles: Vec<Rect> = diagram.occupied.iter().map(|(rect, _)| *rect).collect();
+    let mut pills = Vec::new();
     for (index, (message, style)) in in_flight.iter().zip(&styles).enumerate() {
         let Some(route) = Route::between(diagram, message.from, message.to) else { continue };
         let mut progress = progress(diagram, message, &route, barriers);
@@ -55,22 +56,20 @@ pub(super) fn draw(
             progress =
                 (progress - (6.0 + 12.0 * ahead as f64) / route.span().max(1.0)).max(progress.min(0.3));
         }
-        let is_pill = !style.is_background && pills_left > 0 && !message.waiting;
-        let pill = is_pill.then(|| draw_pill(diagram, message, style, &route, progress)).flatten();
-        pills_left -= usize::from(pill.is_some());
+        let has_track = !style.is_background && foreground <= MAX_TRAILS && !message.waiting;
+        let flight = has_track.then(|| Flight::plan(diagram, &obstacles, route, style)).flatten();
+        let is_stopped = message.outcome == DeliveryOutcome::Partitioned;
+        let progress = flight.as_ref().map_or(progress, |flight| flight.progress(progress, is_stopped));
+        let flight = flight.filter(|_| pills.len() < MAX_PILLS);
+        let bounds = match flight.and_then(|flight| flight.form_at(diagram, style, progress)) {
+            Some((pill, bounds)) => {
+                diagram.occupied.push((bounds, None));
+                pills.push((message, pill, bounds));
+                bounds
+            }
+            None => draw_dot(diagram, message, style, route.at(progress)),
+        };
         let target = HitTarget::Message(message.id);
-        let (progress, bounds) = pill.unwrap_or_else(|| {
-            let (at, radius) = (route.at(progress), if style.is_background { 3.0 } else { 5.5 });
-            let tint = style.payload.as_ref().map_or(Tint::Neutral, |payload| payload.tint);
-            let quiet = if style.is_background { ColorToken::Dot } else { ColorToken::InkSoft };
-            let color = if tint == Tint::Neutral { quiet } else { tint.stroke() };
-            diagram.scene.pen(Layer::Labels, target).circle(
-                at,
-                radius,
-                dot_style(color, message.body.is_reply()),
-            );
-            (progress, Rect::from_center(at, 2.0 * radius, 2.0 * radius))
-        });
         if !style.is_background && foreground <= MAX_TRAILS {
             draw_trail(diagram, target, &route, progress, bounds);
         }
@@ -86,6 +85,24 @@ pub(super) fn draw(
         }
         draw_selection(diagram, message, bounds);
     }
+    // Pills are painted last, so that no dot covers their text.
+    for (message, pill, bounds) in pills {
+        let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
+        pill.paint(&mut pen, bounds, message.body.is_reply(), MarkRole::Message(message.to.code()));
+    }
+}
+
+/// Draws a message as a dot in its payload's colour, and returns its bounds.
+fn draw_dot(diagram: &mut Diagram<'_>, message: &InFlightMessage, style: &MessageStyle, at: Point) -> Rect {
+    let (radius, quiet) =
+        if style.is_background { (3.0, ColorToken::Dot) } else { (5.5, ColorToken::InkSoft) };
+    let tint = style.payload.as_ref().map_or(Tint::Neutral, |payload| payload.tint);
+    let color = if tint == Tint::Neutral { quiet } else { tint.stroke() };
+    let datum = style.payload.as_ref().map_or(0, Chip::digest);
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
+    pen.identify(Identity { name: 0, datum, role: MarkRole::Message(message.to.code()) });
+    pen.circle(at, radius, body_style(color, message.body.is_reply()));
+    Rect::from_center(at, 2.0 * radius, 2.0 * radius)
 }
 
 /// Returns the fraction of its route that a message has travelled.
@@ -112,83 +129,6 @@ fn stop_at_barrier(
     }
     let barrier = barriers.iter().find(|barrier| barrier.blocks(message.from, message.to));
     (2.0 * progress).min(1.0) * barrier.map_or(0.5, |barrier| barrier.crossing(route))
-}
-
-/// Draws a message in the most detailed form that overlaps nothing, and returns its progress and bounds. Returns
-/// `None` if no form fits.
-fn draw_pill(
-    diagram: &mut Diagram<'_>,
-    message: &InFlightMessage,
-    style: &MessageStyle,
-    route: &Route,
-    progress: f64,
-) -> Option<(f64, Rect)> {
-    let (label, payload) = (style.label.as_str(), style.payload.as_ref());
-    for (label, payload) in [(label, payload), ("", payload), (label, None)] {
-        let width = pill_width(label, payload);
-        let bounds_at = |progress: f64| {
-            Rect::from_center(route.at(progress), width, PILL_HEIGHT)
-                .moved_into(diagram.scene.viewport().inset(4.0, 4.0))
-        };
-        // The pill travels over the part of the route on which it is clear of both ends.
-        let is_clear = |progress: &f64| {
-            !route.ends.iter().any(|end| end.inflated(-4.0).intersects(bounds_at(*progress)))
-        };
-        let mut clear = (0..=20).map(|step| f64::from(step) / 20.0).filter(is_clear);
-        let Some(first) = clear.next().filter(|_| width > 0.0) else { continue };
-        let last = clear.next_back().unwrap_or(first);
-        let progress = match message.outcome {
-            DeliveryOutcome::Partitioned => progress.clamp(first, last),
-            _ => first + progress * (last - first),
-        };
-        let bounds = bounds_at(progress);
-        if diagram.is_uncovered(bounds) {
-            let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
-            paint_pill(&mut pen, bounds, label, payload, message.body.is_reply());
-            diagram.occupied.push((bounds, None));
-            return Some((progress, bounds));
-        }
-    }
-    None
-}
-
-fn pill_width(label: &str, payload: Option<&Chip>) -> f64 {
-    let payload_width = payload.map_or(0.0, Chip::width);
-    let padding = if payload.is_some() { 14.0 } else { 12.0 };
-    if label.is_empty() {
-        payload_width
-    } else {
-        font::CAPTION.bold().width_of(label) + padding + payload_width
-    }
-}
-
-pub(super) fn paint_pill(
-    pen: &mut Pen<'_>,
-    mut bounds: Rect,
-    label: &str,
-    payload: Option<&Chip>,
-    is_reply: bool,
-) {
-    if label.is_empty() {
-        return payload.into_iter().for_each(|payload| payload.draw(pen, bounds));
-    }
-    pen.rect(bounds, PILL_HEIGHT / 2.0, dot_style(ColorToken::InkSoft, is_reply));
-    if let Some(payload) = payload {
-        bounds.take_right(7.0);
-        payload.draw(pen, bounds.take_right(payload.width()).inset(0.0, 3.0));
-        bounds.take_left(5.0);
-    }
-    let color = if is_reply { ColorToken::Ink } else { ColorToken::Sheet };
-    pen.text(
-        bounds.center() + Point::new(0.0, 3.8),
-        label.to_owned(),
-        font::CAPTION.bold().middle(),
-        Style::fill(color),
-    );
-}
-
-fn dot_style(color: ColorToken, is_reply: bool) -> Style {
-    if is_reply { Style::fill(ColorToken::Sheet).with_stroke(color, 1.5) } else { Style::fill(color) }
 }
 
 /// Draws the route solid behind a message and dotted ahead of it, with an arrowhead while playback is paused.
@@ -239,9 +179,13 @@ fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Parti
     let progress =
         stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);
     let trail = Style::stroke(ColorToken::Quiet, 1.25).dashed(2.0, 3.0).faded(opacity);
-    route.draw(&mut diagram.scene.pen(Layer::Messages, HitTarget::None), 0.0..progress, trail);
+    route.draw(
+        diagram.scene.pen(Layer::Messages, HitTarget::None).identify(Identity::EXACT),
+        0.0..progress,
+        trail,
+    );
     let at = Rect::from_center(route.at(progress), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
-    paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, opacity);
+    paint_cross(diagram.scene.pen(Layer::Labels, HitTarget::None).identify(Identity::EXACT), at, opacity);
 }
 
 /// Draws the cross at which a message was lost.

@@ -79,15 +79,20 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     if one.is_empty() || other.is_empty() || (is_partial && one.len() * other.len() <= MAX_BARS) {
         return PartitionBoundary::Bars;
     }
-    if let Some(line) = separating_line(diagram, &one, &other).filter(|_| !is_partial) {
+    let line = || drawn_line(diagram, &one, &other).or_else(|| separating_line(diagram, &one, &other));
+    if !is_partial && let Some(line) = line() {
         return line;
     }
     let side = if one.len() <= other.len() { one } else { other };
     let view = diagram.scene.viewport().inset(2.0, 2.0);
     let mut outlines: Vec<Rect> = Vec::new();
     for body in &side {
-        let outline = body.bounds.inflated(5.0).intersection(view).unwrap_or(body.bounds);
         let outsiders = diagram.placements.iter().filter(|placement| !side.contains(placement));
+        let panels = diagram.panels.iter().filter(|(_, owner)| *owner == body.id);
+        let with_panels = panels.fold(body.bounds, |bounds, (panel, _)| bounds.union(*panel));
+        let is_crowded = outsiders.clone().any(|outsider| outsider.bounds.intersects(with_panels));
+        let enclosed = if is_crowded { body.bounds } else { with_panels };
+        let outline = enclosed.inflated(5.0).intersection(view).unwrap_or(body.bounds);
         let can_merge = |known: &&mut Rect| {
             let merged = known.union(outline);
             merged.area() < 2.0 * (known.area() + outline.area())
@@ -101,38 +106,63 @@ fn choose_shape(diagram: &Diagram<'_>, world: &World, partition: &NetworkPartiti
     PartitionBoundary::Outlines(outlines)
 }
 
-/// Finds a line between the two sides that has a wide gap, crosses no node, and crosses few labels.
+/// Returns the centre of a rectangle or disc along `normal`, and half its extent.
+fn project(bounds: Rect, is_round: bool, normal: Point) -> (f64, f64) {
+    let extent = bounds.width * normal.x.abs() + bounds.height * normal.y.abs();
+    (dot(bounds.center(), normal), if is_round { bounds.width } else { extent } / 2.0)
+}
+
+/// Returns the latest line that the user drew between exactly these two sides.
+fn drawn_line(
+    diagram: &Diagram<'_>,
+    one: &[NodePlacement],
+    other: &[NodePlacement],
+) -> Option<PartitionBoundary> {
+    let view = diagram.scene.viewport();
+    diagram.options.drawn_partitions.iter().rev().find_map(|ends| {
+        let [from, to] = ends.map(|end| view.at(end.x, end.y));
+        let normal = from.direction(to).perpendicular();
+        [normal, normal * -1.0].into_iter().find_map(|normal| {
+            let offset = dot(from, normal);
+            let is_beyond = |body: &NodePlacement| dot(body.bounds.center(), normal) > offset;
+            (!one.iter().any(is_beyond) && other.iter().all(is_beyond))
+                .then_some(PartitionBoundary::Line { normal, offset })
+        })
+    })
+}
+
+/// Finds the line between the two sides that stays furthest from every node and panel.
+///
+/// It takes no account of texts and chips, which come and go, so that it stays in place for as long as the nodes do.
 fn separating_line(
     diagram: &Diagram<'_>,
     one: &[NodePlacement],
     other: &[NodePlacement],
 ) -> Option<PartitionBoundary> {
-    /// The penalty for crossing one label, in pixels of gap.
-    const CROSSING_COST: f64 = 60.0;
-    let mut best: Option<(f64, PartitionBoundary)> = None;
+    /// The depth to which a line may cut into a panel, whose edges are mostly empty, in pixels.
+    const MAX_PANEL_CUT: f64 = 12.0;
+    /// The smallest gap between the two sides, in pixels.
+    const MIN_GAP: f64 = 4.0;
+    let mut best = (-MAX_PANEL_CUT, None);
     for normal in (0..48).map(|step| unit_vector(f64::from(step) / 48.0)) {
-        let reach = |rect: Rect| (rect.width * normal.x.abs() + rect.height * normal.y.abs()) / 2.0;
-        let extent = |body: &NodePlacement| {
-            (
-                dot(body.bounds.center(), normal),
-                if body.is_round { body.bounds.width / 2.0 } else { reach(body.bounds) },
-            )
-        };
+        let extent = |body: &NodePlacement| project(body.bounds, body.is_round, normal);
         let near = one.iter().map(extent).fold(f64::NEG_INFINITY, |near, (at, reach)| near.max(at + reach));
         let far = other.iter().map(extent).fold(f64::INFINITY, |far, (at, reach)| far.min(at - reach));
-        let offset = f64::midpoint(near, far);
-        let is_crossed = |(at, reach): (f64, f64)| (at - offset).abs() < reach;
-        if far - near < 4.0 || diagram.placements.iter().map(extent).any(is_crossed) {
+        if far - near < MIN_GAP {
             continue;
         }
-        let labels = diagram.occupied.iter().map(|(rect, _)| (dot(rect.center(), normal), reach(*rect)));
-        let crossed = labels.filter(|&label| is_crossed(label)).count();
-        let score = far - near - CROSSING_COST * crossed as f64;
-        if crossed <= 3 && best.as_ref().is_none_or(|(best_score, _)| score > *best_score) {
-            best = Some((score, PartitionBoundary::Line { normal, offset }));
+        for offset in [4.0, 3.0, 5.0, 2.0, 6.0, 1.0, 7.0].map(|eighths| near + (far - near) * eighths / 8.0) {
+            let gap = |(at, reach): (f64, f64)| (at - offset).abs() - reach;
+            let to_nodes = diagram.placements.iter().map(extent).map(gap).fold(f64::INFINITY, f64::min);
+            let panels = diagram.panels.iter().map(|(panel, _)| gap(project(*panel, false, normal)));
+            let clearance = panels.fold(to_nodes, f64::min);
+            // The margin keeps rounding errors from deciding between equally good lines.
+            if to_nodes > 0.0 && clearance > best.0 + 0.01 {
+                best = (clearance, Some(PartitionBoundary::Line { normal, offset }));
+            }
         }
     }
-    best.map(|(_, line)| line)
+    best.1
 }
 
 fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, normal: Point, offset: f64) {
@@ -196,7 +226,11 @@ fn draw_label(diagram: &mut Diagram<'_>, partition: &NetworkPartition, anchors: 
         Rect::from_center(*at, font.width_of(content), 15.0)
             .moved_into(diagram.scene.viewport().inset(2.0, 2.0))
     };
-    let Some(bounds) = anchors.iter().map(place).find(|bounds| diagram.is_free(*bounds)) else { return };
+    // A place within a panel may be free now, but the label would have to give way later.
+    let is_free = |bounds: &Rect| {
+        diagram.is_free(*bounds) && !diagram.panels.iter().any(|(panel, _)| panel.intersects(*bounds))
+    };
+    let Some(bounds) = anchors.iter().map(place).find(is_free) else { return };
     diagram.occupied.push((bounds, None));
     let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Partition(partition.id));
     pen.rect(bounds, 3.0, Style::fill(ColorToken::Sheet));

@@ -7,7 +7,7 @@ mod writer;
 
 use faultscope_core::collections::VecMap;
 use faultscope_scene::{
-    ColorToken, HitTarget, Layer, Point, Scene, Style, SvgParts, TextStyle, Theme, svg_parts,
+    ColorToken, HitTarget, Identity, Layer, Point, Scene, Style, SvgParts, TextStyle, Theme, svg_parts,
 };
 
 use super::{svg_options, with_assumption_note};
@@ -15,11 +15,11 @@ use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
-use crate::render::diagram;
+use crate::render::diagram::{self, Motion};
 use crate::render::spacetime::TimeWindow;
 use crate::run::lesson::{Lesson, LessonError, Player};
 use crate::run::playback::{Playback, PlaybackTarget};
-use crate::run::session::Session;
+use crate::run::session::{CursorPosition, Session};
 use crate::strings;
 
 /// The maximum number of frames.
@@ -98,16 +98,13 @@ pub fn animation(
     theme: Theme,
 ) -> Result<String, AnimationError> {
     let timing = AnimationOptions { frames: timing.frames.clamp(1, MAX_ANIMATION_FRAMES), ..*timing };
-    let mut merged = MergedFrames::default();
+    let mut merged = MergedFrames { frame_ms: timing.frame_ms, ..MergedFrames::default() };
     for frame_index in 0..timing.frames {
-        merged.add_scene(
-            &scene_at(session, timing.time_us(frame_index), &timing, options),
-            1,
-            theme,
-            options,
-        )?;
+        let now_us = timing.time_us(frame_index);
+        let position = CursorPosition { step: session.run().steps_until(now_us), now_us };
+        merged.add_scene(&scene_at(session, now_us, &timing, options), position, 1, theme, options)?;
     }
-    merged.into_svg(timing.frame_ms)
+    merged.into_svg()
 }
 
 /// Renders a lesson as a looping SVG animation, with each step's text below the diagram. Questions and exercises
@@ -129,7 +126,7 @@ pub fn lesson_animation(
         captions.push(wrap(&first_pass.1.narration(options.lang), font, options.width - 2.0 * TEXT_MARGIN));
     }
     let caption_height = captions.iter().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
-    let mut merged = MergedFrames::default();
+    let mut merged = MergedFrames { frame_ms: FRAME_MS, ..MergedFrames::default() };
     for (lines, number) in captions.iter().zip(1..) {
         let mut add_frame = |session: &Session, frames: u32| {
             let options = RenderOptions { now_us: session.now_us(), ..options.clone() };
@@ -138,7 +135,7 @@ pub fn lesson_animation(
             let top = scene.height;
             scene.height += PROGRESS_BAR_HEIGHT + caption_height + TEXT_MARGIN;
             let mut pen = scene.pen(Layer::Labels, HitTarget::None);
-            pen.line(
+            pen.identify(Identity::EXACT).line(
                 Point::new(0.0, top),
                 Point::new(options.width, top),
                 Style::stroke(ColorToken::Hair, 1.0),
@@ -150,7 +147,7 @@ pub fn lesson_animation(
                 at.y += CAPTION_LINE_HEIGHT;
                 pen.text(at, line.clone(), font, Style::fill(ColorToken::Ink));
             }
-            merged.add_scene(&scene, frames, theme, &options)
+            merged.add_scene(&scene, session.cursor_position(), frames, theme, &options)
         };
         player.next(&mut session)?;
         let transition = player.transition(&mut session);
@@ -166,7 +163,7 @@ pub fn lesson_animation(
         let text_bytes = lines.iter().map(String::len).sum::<usize>() as u32;
         add_frame(&session, MIN_READING_FRAMES + text_bytes * 2 / 3)?;
     }
-    merged.into_svg(FRAME_MS)
+    merged.into_svg()
 }
 
 /// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
@@ -208,6 +205,7 @@ fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &
     let time = format_millis(at_us);
     scene
         .pen(Layer::Labels, HitTarget::None)
+        .identify(Identity::EXACT)
         .line(Point::new(0.0, top), Point::new(options.width, top), style)
         .line(Point::new(left, middle), Point::new(right, middle), Style::stroke(ColorToken::Rule, 2.0))
         .line(Point::new(left, middle), here, Style::stroke(ColorToken::Accent, 2.0))
@@ -241,12 +239,31 @@ struct MergedFrames {
     header: Option<SvgParts>,
     /// The total duration, in frames.
     frames: u32,
+    frame_ms: u32,
     bytes: usize,
+    motion: Motion,
 }
 
 impl MergedFrames {
-    /// Adds a scene that is shown for the given number of frames.
+    /// Adds the true frame at `position` for the given number of frames, during which movements continue.
     fn add_scene(
+        &mut self,
+        scene: &Scene,
+        position: CursorPosition,
+        mut frames: u32,
+        theme: Theme,
+        options: &RenderOptions,
+    ) -> Result<(), AnimationError> {
+        while frames > 0 {
+            let picture = self.motion.advance(scene, position, Some(u64::from(self.frame_ms) * 1_000));
+            let shown = if self.motion.is_moving() { 1 } else { frames };
+            self.add_picture(&picture, shown, theme, options)?;
+            frames -= shown;
+        }
+        Ok(())
+    }
+
+    fn add_picture(
         &mut self,
         scene: &Scene,
         frames: u32,
@@ -263,9 +280,11 @@ impl MergedFrames {
         if self.bytes > 8 * MAX_ANIMATION_BYTES { Err(AnimationError::TooLarge) } else { Ok(()) }
     }
 
-    fn into_svg(self, frame_ms: u32) -> Result<String, AnimationError> {
-        let svg =
-            self.header.as_ref().map(|header| writer::write(header, self.in_order(), self.frames, frame_ms));
+    fn into_svg(self) -> Result<String, AnimationError> {
+        let svg = self
+            .header
+            .as_ref()
+            .map(|header| writer::write(header, self.in_order(), self.frames, self.frame_ms));
         svg.filter(|svg| svg.len() <= MAX_ANIMATION_BYTES).ok_or(AnimationError::TooLarge)
     }
 

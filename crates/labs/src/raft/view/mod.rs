@@ -239,6 +239,7 @@ impl FrameInputs<'_> {
     fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
         let style = self.server_style(diagram, node, slot.disc);
         diagram.node(node.id, slot.disc, &style);
+        diagram.panel(node.id, slot.label);
         let mut spare = slot.label.height - TITLE_HEIGHT - Chip::HEIGHT - 2.0;
         let mut claim = |is_wanted: bool, min: f64, max: f64| {
             let height = if is_wanted && spare >= min { spare.min(max) } else { 0.0 };

@@ -68,7 +68,7 @@ impl RingGeometry {
         let pitch = (area / (table.keys.len() / stride).max(1) as f64).sqrt().min(11.0);
         let rows = ((self.band / pitch) as usize).max(2);
         let has_moves = table.moved() > 0;
-        let mut widgets = diagram.widgets(None).behind();
+        let mut widgets = diagram.widgets(None).behind().exact();
         let mut pen = widgets.pen();
         for key in table.keys.iter().filter(|key| key.rank % stride == 0) {
             let row = (key.rank / stride % rows) as f64;

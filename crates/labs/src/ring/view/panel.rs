@@ -221,7 +221,8 @@ fn stored_chips(cluster: &Cluster<'_>, server: NodeId) -> Vec<Chip> {
         // A secondary replica keeps the colour of its owner.
         let is_owner = [key.before, key.after].contains(&server);
         let owner = if is_owner { server } else { cluster.serving(key.before, key.after) };
-        Some(Chip::new(key_name(key.key), tint(owner)).with_state(state))
+        let chip = Chip::new(key_name(key.key), tint(owner)).with_state(state);
+        Some(if cluster.stores(server, key.key) { chip.with_datum(key.key) } else { chip })
     };
     cluster.table.keys.iter().filter_map(chip).collect()
 }

@@ -1,0 +1,168 @@
+//! Interpolates between the true frames of a diagram, so that the changes made by a step move instead of jumping.
+//!
+//! [`Motion`] is given every frame in turn. It pairs each mark with its predecessor, and draws the mark part of the
+//! way from there. Marks without a counterpart enter or leave according to their [`MarkRole`]. Whatever changes
+//! without a step follows virtual time, and is drawn as it is. A text is only ever shown with a true content.
+
+mod entrances;
+mod matching;
+#[cfg(test)]
+mod tests;
+mod track;
+
+use std::borrow::Cow;
+
+use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Point, Rect, Scene, Shape};
+
+use self::entrances::MessagePart;
+use self::matching::Pairing;
+use self::track::{Change, Track};
+use crate::run::session::CursorPosition;
+
+/// The duration of a movement, in microseconds of real time.
+pub const MOVEMENT_US: u64 = 450_000;
+/// The real time by which each step hastens earlier movements, so that the picture keeps up with fast playback.
+const HASTE_PER_STEP_US: u64 = 6_000;
+/// The number of marks, apart from exact ones, above which a scene is not interpolated.
+const MAX_TRACKS: usize = 900;
+
+/// The movements under way in one diagram.
+#[derive(Default)]
+pub struct Motion {
+    /// The marks of the latest frame and those that are leaving, in paint order.
+    tracks: Vec<Track>,
+    messages: Vec<MessagePart>,
+    /// The cursor and the viewport of the latest frame, unless it was too large.
+    latest: Option<(CursorPosition, Rect)>,
+}
+
+impl Motion {
+    /// Takes the true frame at `position`, and returns the picture to paint.
+    ///
+    /// `elapsed_us` is the real time since the previous frame. If it is `None`, as after a pause or a seek and under
+    /// reduced motion, all movements end and the picture is `scene` itself. So it is if the cursor has moved
+    /// backwards, the size has changed or the scene is very large.
+    pub fn advance<'a>(
+        &mut self,
+        scene: &'a Scene,
+        position: CursorPosition,
+        elapsed_us: Option<u64>,
+    ) -> Cow<'a, Scene> {
+        if scene.marks().filter(|mark| !is_exact(mark)).count() > MAX_TRACKS {
+            *self = Self::default();
+            return Cow::Borrowed(scene);
+        }
+        let previous = self.latest.replace((position, scene.viewport())).filter(|(before, viewport)| {
+            *viewport == scene.viewport() && before.step <= position.step && before.now_us <= position.now_us
+        });
+        let mut old = std::mem::replace(&mut self.tracks, Track::all_of(scene));
+        let mut arrived = std::mem::replace(&mut self.messages, MessagePart::all_of(scene));
+        let (Some((before, _)), Some(elapsed_us)) = (previous, elapsed_us) else {
+            return Cow::Borrowed(scene);
+        };
+        let steps = position.step - before.step;
+        let aged_us = elapsed_us.saturating_add(steps.saturating_mul(HASTE_PER_STEP_US));
+        old.retain_mut(|track| track.age(aged_us as f64 / MOVEMENT_US as f64));
+        arrived.retain(|part| !self.messages.iter().any(|other| other.message == part.message));
+        let change = match steps {
+            0 if position.now_us == before.now_us => Change::Redraw,
+            0 => Change::Time,
+            _ => Change::Step,
+        };
+        self.continue_from(old, &arrived, change);
+        if self.is_moving() { Cow::Owned(self.compose(scene)) } else { Cow::Borrowed(scene) }
+    }
+
+    /// Returns whether the latest picture differs from its true frame.
+    pub fn is_moving(&self) -> bool {
+        self.tracks.iter().any(Track::is_moving)
+    }
+
+    /// Connects the new tracks with those of the previous frame.
+    fn continue_from(&mut self, old: Vec<Track>, arrived: &[MessagePart], change: Change) {
+        let mut pairing = Pairing::by_identity(&old, &self.tracks);
+        if change == Change::Step {
+            entrances::start_journeys(&mut self.tracks, &old, &mut pairing, arrived);
+        }
+        pairing.add_by_appearance(&old, &self.tracks);
+        if change == Change::Step {
+            entrances::start_in_place(&mut self.tracks, &old, &mut pairing);
+        }
+        // A leaving mark is painted directly above the mark that preceded it.
+        let (mut leaving, mut order) = (Vec::new(), 0);
+        for (index, mut track) in old.into_iter().enumerate() {
+            if let Some(successor) = pairing.successors[index] {
+                order = self.tracks[successor].order + 1;
+                self.tracks[successor].continue_from(track, change);
+            } else if track.is_leaving() || change == Change::Step && !pairing.is_replaced[index] {
+                track.leave(order);
+                leaving.push(track);
+            }
+        }
+        for track in leaving.into_iter().take(MAX_TRACKS) {
+            let is_below = |other: &Track| (other.order, !other.is_leaving()) <= (track.order, false);
+            self.tracks.insert(self.tracks.partition_point(is_below), track);
+        }
+    }
+
+    /// Returns the picture: the exact marks of `scene`, and the others where they are now.
+    fn compose(&self, scene: &Scene) -> Scene {
+        let mut picture = Scene::new(scene.width, scene.height, scene.label.clone());
+        let hidden = self.overprinted_texts(scene);
+        let mut tracks = self.tracks.iter().zip(hidden).peekable();
+        let mut body_offset = (HitTarget::None, Point::default());
+        for (order, mark) in scene.marks().enumerate() {
+            while let Some((track, is_hidden)) = tracks.next_if(|(track, _)| track.order <= order) {
+                if track.mark.hit_target != body_offset.0 && !track.is_leaving() {
+                    body_offset = (track.mark.hit_target, track.offset());
+                }
+                if !is_hidden {
+                    track.paint(&mut picture);
+                }
+            }
+            if is_exact(mark) {
+                let mut mark = mark.clone();
+                // A timer arc stays with its node, whose body is painted just before it.
+                if mark.layer == Layer::Nodes && mark.hit_target == body_offset.0 {
+                    mark.transform(1.0, body_offset.1);
+                }
+                picture.push(mark);
+            }
+        }
+        tracks.filter(|(_, is_hidden)| !is_hidden).for_each(|(track, _)| track.paint(&mut picture));
+        picture
+    }
+
+    /// Returns, for each track, whether it is a text that would be printed over another. Texts in their true places
+    /// have priority over moving ones, and those over leaving ones. A travelling datum covers what it passes.
+    fn overprinted_texts(&self, scene: &Scene) -> Vec<bool> {
+        let text_box = |shape: &Shape| match shape {
+            Shape::Text(text) => Some(text.bounds().inflated(-0.25)),
+            _ => None,
+        };
+        let rank = |track: &Track| if track.is_leaving() { 2 } else { u8::from(track.is_displaced()) };
+        let mut hidden = vec![false; self.tracks.len()];
+        let is_text = |track: &Track| matches!(track.mark.shape, Shape::Text(_));
+        if !self.tracks.iter().any(|track| is_text(track) && rank(track) > 0) {
+            return hidden;
+        }
+        let mut taken: Vec<Rect> =
+            scene.marks().filter(|mark| is_exact(mark)).filter_map(|mark| text_box(&mark.shape)).collect();
+        for level in 0..3 {
+            for (track, is_hidden) in self.tracks.iter().zip(&mut hidden) {
+                let is_due = is_text(track) && rank(track) == level;
+                let Some(bounds) = is_due.then(|| text_box(&track.shape())).flatten() else { continue };
+                *is_hidden =
+                    level > 0 && !track.is_traveling() && taken.iter().any(|other| other.intersects(bounds));
+                taken.extend((!*is_hidden).then_some(bounds));
+            }
+        }
+        hidden
+    }
+}
+
+/// Returns whether a mark is always drawn as it is in the true frame.
+fn is_exact(mark: &Mark) -> bool {
+    matches!(mark.hit_target, HitTarget::Message(_))
+        || matches!(mark.identity.role, MarkRole::Exact | MarkRole::Message(_))
+}

@@ -1,0 +1,177 @@
+//! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
+
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, Identity, Style, overlaps};
+
+use super::*;
+use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
+use crate::render::diagram::pills::Pill;
+
+const HALF_US: u64 = MOVEMENT_US / 2;
+const HOLDER: NodeId = NodeId::server(1);
+
+fn frame(draw: &dyn Fn(&mut WidgetPainter<'_>)) -> Scene {
+    let mut scene = Scene::new(400.0, 200.0, "");
+    draw(&mut WidgetPainter::new(&mut scene, &mut Vec::new(), Some(HOLDER)));
+    scene
+}
+
+fn cell(x: f64) -> Rect {
+    Rect::new(x, 10.0, 40.0, 22.0)
+}
+
+fn chip_at(x: f64) -> Scene {
+    frame(&|widgets| widgets.chip(cell(x), &Chip::new("owl", Tint::Ok)))
+}
+
+const fn at(step: u64, now_us: u64) -> CursorPosition {
+    CursorPosition { step, now_us }
+}
+
+/// Returns a motion that has just seen one step lead from `before` to `after`.
+fn start(before: &Scene, after: &Scene) -> Motion {
+    let mut motion = Motion::default();
+    motion.advance(before, at(0, 0), None);
+    motion.advance(after, at(1, 0), Some(0));
+    motion
+}
+
+/// Returns the picture some real time after a step.
+fn picture(before: &Scene, after: &Scene, elapsed_us: u64) -> Scene {
+    start(before, after).advance(after, at(1, 0), Some(elapsed_us)).into_owned()
+}
+
+/// Returns the x coordinates of the middle of every text with this content.
+fn places(scene: &Scene, content: &str) -> Vec<f64> {
+    let place = |mark: &Mark| match &mark.shape {
+        Shape::Text(text) if text.content == content => Some(text.at.x.round()),
+        _ => None,
+    };
+    scene.marks().filter_map(place).collect()
+}
+
+/// Adds a message to `recipient` at x = 320.
+fn with_message(mut scene: Scene, payload: &str, recipient: NodeId) -> Scene {
+    let pill = Pill { label: "", payload: Some(&Chip::new(payload, Tint::Ok)) };
+    let mut pen = scene.pen(Layer::Labels, HitTarget::Message(7));
+    pill.paint(&mut pen, cell(300.0), false, MarkRole::Message(recipient.code()));
+    scene
+}
+
+#[test]
+fn movement_starts_and_ends_at_the_true_frames() {
+    let (before, after) = (chip_at(0.0), chip_at(200.0));
+    assert_eq!(picture(&before, &after, 0), before);
+    assert_eq!(places(&picture(&before, &after, HALF_US), "owl"), [120.0]);
+    assert_eq!(picture(&before, &after, MOVEMENT_US), after);
+    let empty = frame(&|_| {});
+    for (before, after) in [(&empty, &after), (&after, &empty)] {
+        assert_eq!(&picture(before, after, 0), before);
+        assert_eq!(&picture(before, after, MOVEMENT_US), after);
+    }
+}
+
+#[test]
+fn pausing_seeking_back_and_resizing_show_the_exact_frame() {
+    let (before, after) = (chip_at(0.0), chip_at(200.0));
+    let mut resized = after.clone();
+    resized.width += 1.0;
+    for (scene, position, elapsed_us) in
+        [(&after, at(1, 0), None), (&after, at(0, 0), Some(1)), (&resized, at(1, 0), Some(1))]
+    {
+        let mut motion = start(&before, &after);
+        assert_eq!(*motion.advance(scene, position, elapsed_us), *scene);
+        assert!(!motion.is_moving());
+    }
+}
+
+#[test]
+fn interrupted_movement_continues_from_where_it_is() {
+    let mut motion = start(&chip_at(0.0), &chip_at(200.0));
+    let back = chip_at(0.0);
+    assert_eq!(places(&motion.advance(&back, at(2, 0), Some(HALF_US - HASTE_PER_STEP_US)), "owl"), [120.0]);
+}
+
+#[test]
+fn marks_that_follow_virtual_time_never_lag() {
+    let mut motion = Motion::default();
+    for (index, step) in (0..).zip([0, 0, 1, 2, 2, 3]) {
+        let scene = chip_at(10.0 * index as f64);
+        assert_eq!(*motion.advance(&scene, at(step, index), Some(16_000)), scene, "frame {index}");
+    }
+}
+
+#[test]
+fn payload_continues_into_its_recipient_only() {
+    let arriving = |recipient| with_message(frame(&|_| {}), "owl", recipient);
+    assert_eq!(places(&picture(&arriving(HOLDER), &chip_at(0.0), HALF_US), "owl"), [170.0]);
+    assert_eq!(places(&picture(&arriving(NodeId::server(2)), &chip_at(0.0), HALF_US), "owl"), [20.0]);
+}
+
+#[test]
+fn vote_flies_from_its_message_into_its_seat() {
+    let tally = |state| {
+        let vote = Vote { label: "A".to_owned(), state, tint: Tint::Ok };
+        frame(&|widgets| _ = widgets.tally(cell(8.0), std::slice::from_ref(&vote), 0))
+    };
+    let before = with_message(tally(VoteState::Missing), "YES", HOLDER);
+    assert_eq!(places(&picture(&before, &tally(VoteState::Yes), HALF_US), "A"), [20.0, 170.0]);
+}
+
+#[test]
+fn copy_of_a_datum_travels_from_the_original() {
+    let copies = |places: &[f64]| {
+        let chip = Chip::new("owl", Tint::Ok).with_datum(3);
+        frame(&|widgets| places.iter().for_each(|&x| widgets.chip(cell(x), &chip)))
+    };
+    assert_eq!(places(&picture(&copies(&[200.0]), &copies(&[0.0, 200.0]), HALF_US), "owl"), [220.0, 120.0]);
+}
+
+#[test]
+fn log_scrolls_without_overprinting() {
+    let log = |first| {
+        let entry = |index| Some(Chip::new(format!("x={index}"), Tint::Ok));
+        frame(&|widgets| {
+            widgets.strip(Rect::new(0.0, 0.0, 120.0, 22.0), StripWindow { first, slots: 3 }, &entry)
+        })
+    };
+    assert_eq!(places(&picture(&log(1), &log(2), HALF_US), "x=3"), [80.0]);
+    for tenth in 0..10 {
+        assert_eq!(overlaps(&picture(&log(1), &log(2), tenth * MOVEMENT_US / 10)), []);
+    }
+}
+
+#[test]
+fn text_changes_at_once() {
+    let text = |x, content| frame(&|widgets| _ = widgets.text(cell(x), content, font::BODY, ColorToken::Ink));
+    for after in [text(0.0, "$90"), text(4.0, "$90")] {
+        assert_eq!(picture(&text(0.0, "$100"), &after, 0), after);
+    }
+}
+
+#[test]
+fn new_color_extends_over_an_arc_from_its_end() {
+    let ring = |tint| {
+        let arc = HashRingArc { start: 0.0, sweep: 1.0, tint, is_pending: false };
+        frame(&|widgets| widgets.hash_ring(Point::new(100.0, 100.0), 80.0, 8.0, &[arc]))
+    };
+    let picture = picture(&ring(Tint::Ok), &ring(Tint::Warn), HALF_US);
+    let extent = |mark: &Mark| match mark.shape {
+        Shape::Arc { start, sweep, .. } => Some((mark.style.stroke?, start, sweep)),
+        _ => None,
+    };
+    let arcs: Vec<_> = picture.marks().filter_map(extent).collect();
+    assert_eq!(arcs, [(ColorToken::Ok, 0.0, 1.0), (ColorToken::Warn, 0.5, 0.5)]);
+}
+
+#[test]
+fn very_large_scenes_are_exact_unless_the_crowd_is() {
+    for (identity, is_moving) in [(Identity::default(), false), (Identity::EXACT, true)] {
+        let mut after = chip_at(200.0);
+        for _ in 0..MAX_TRACKS {
+            let mut pen = after.pen(Layer::Links, HitTarget::None);
+            pen.identify(identity).circle(Point::default(), 1.0, Style::fill(ColorToken::Dot));
+        }
+        assert_eq!(start(&chip_at(0.0), &after).is_moving(), is_moving);
+    }
+}

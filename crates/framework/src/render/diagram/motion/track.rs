@@ -1,0 +1,228 @@
+//! One mark of a true frame, and how far it is from having reached its place, colours and opacity.
+
+use faultscope_core::collections::VecMap;
+use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Point, Scene, Segment, Shape, Style};
+
+use super::is_exact;
+
+/// The distance above its place at which a coin enters and leaves, in pixels.
+pub(super) const COIN_RISE: f64 = 30.0;
+
+/// What happened between two frames.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Change {
+    /// The cursor stood still.
+    Redraw,
+    /// Only virtual time passed.
+    Time,
+    /// The run took at least one step.
+    Step,
+}
+
+/// The way in which a mark approaches its place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Approach {
+    /// From rest.
+    Slide,
+    /// At speed, because it was already moving.
+    Redirect,
+    /// From another holder, above all other marks.
+    Travel,
+}
+
+/// A mark with its movements. Each progress runs from 0 to 1.
+pub(super) struct Track {
+    /// The mark as it is in the true frame, or as it was last drawn if it is leaving.
+    pub(super) mark: Mark,
+    /// The index of the mark in its scene or, if it is leaving, of the mark before which it is painted.
+    pub(super) order: usize,
+    /// The reference point of the mark, relative to the centre of its node if it has one.
+    pub(super) place: Point,
+    /// The shape from which the mark is moving, and its progress.
+    origin: Option<(Shape, Approach, f64)>,
+    /// The style from which the mark is changing, and its progress.
+    old_style: Option<(Style, f64)>,
+    /// The progress of fading in.
+    entered: f64,
+    /// The progress of fading out, once the mark is no longer in the true frame.
+    left: Option<f64>,
+    /// Whether the mark moved when only time last passed.
+    follows_time: bool,
+}
+
+/// Returns a shape's reference point, and a vector that changes with its size.
+pub(super) fn geometry(shape: &Shape) -> (Point, Point) {
+    match *shape {
+        Shape::Circle { center, radius }
+        | Shape::Diamond { center, radius }
+        | Shape::Glyph { at: center, size: radius, .. } => (center, Point::new(radius, 0.0)),
+        Shape::Arc { center, radius, start, sweep } => {
+            (center.polar(radius, start), Point::new(radius * sweep, 0.0))
+        }
+        Shape::Rect { rect, .. } => (Point::new(rect.x, rect.y), Point::new(rect.width, rect.height)),
+        Shape::Line { from, to } => (from, to - from),
+        Shape::Arrowhead { tip, direction, .. } => (tip, direction),
+        Shape::Text(ref text) => (text.at, Point::default()),
+        Shape::Path(ref segments) => {
+            let mut ends = segments.iter().filter_map(|segment| match *segment {
+                Segment::Move(to) | Segment::Line(to) | Segment::Cubic(_, _, to) => Some(to),
+                Segment::Close => None,
+            });
+            let first = ends.next().unwrap_or_default();
+            (first, ends.fold(Point::default(), |sum, end| sum + (end - first)))
+        }
+    }
+}
+
+/// Starts and ends gently.
+fn smoothstep(progress: f64) -> f64 {
+    progress * progress * (3.0 - 2.0 * progress)
+}
+
+/// Starts at speed and ends gently.
+fn ease_out(progress: f64) -> f64 {
+    progress * (2.0 - progress)
+}
+
+impl Track {
+    /// Returns a track at rest for each mark of `scene` that is not exact.
+    pub(super) fn all_of(scene: &Scene) -> Vec<Self> {
+        let mut centers: VecMap<u16, Point> = VecMap::new();
+        for mark in scene.layer(Layer::Nodes) {
+            if let HitTarget::Node(node) = mark.hit_target {
+                centers.entry(node).or_insert_with(|| mark.bounds().center());
+            }
+        }
+        let at_rest = |(order, mark): (usize, &Mark)| {
+            let center = match mark.hit_target {
+                HitTarget::Node(node) => centers.get(&node).copied().unwrap_or_default(),
+                _ => Point::default(),
+            };
+            Self {
+                mark: mark.clone(),
+                order,
+                place: geometry(&mark.shape).0 - center,
+                origin: None,
+                old_style: None,
+                entered: 1.0,
+                left: None,
+                follows_time: false,
+            }
+        };
+        scene.marks().enumerate().filter(|(_, mark)| !is_exact(mark)).map(at_rest).collect()
+    }
+
+    /// Advances every movement by a fraction of its duration. Returns whether the mark is still to be drawn.
+    pub(super) fn age(&mut self, fraction: f64) -> bool {
+        let is_over = |progress: &mut f64| {
+            *progress += fraction;
+            *progress >= 1.0
+        };
+        self.origin.take_if(|(.., progress)| is_over(progress));
+        self.old_style.take_if(|(_, progress)| is_over(progress));
+        // Fading takes half as long as moving, so that a mark can be read while it moves.
+        self.entered = (self.entered + 2.0 * fraction).min(1.0);
+        !self.left.as_mut().is_some_and(is_over)
+    }
+
+    pub(super) fn is_moving(&self) -> bool {
+        self.is_displaced() || self.old_style.is_some() || self.entered < 1.0 || self.is_leaving()
+    }
+
+    pub(super) const fn is_displaced(&self) -> bool {
+        self.origin.is_some()
+    }
+
+    pub(super) const fn is_traveling(&self) -> bool {
+        matches!(self.origin, Some((_, Approach::Travel, _)))
+    }
+
+    pub(super) const fn is_leaving(&self) -> bool {
+        self.left.is_some()
+    }
+
+    /// Starts to move the mark from `origin`.
+    pub(super) fn start_from(&mut self, origin: Shape, approach: Approach) {
+        self.origin = Some((origin, approach, 0.0));
+    }
+
+    pub(super) const fn fade_in(&mut self) {
+        self.entered = 0.0;
+    }
+
+    /// Takes over from the same mark in the previous frame.
+    pub(super) fn continue_from(&mut self, old: Self, change: Change) {
+        let has_moved = geometry(&old.mark.shape) != geometry(&self.mark.shape);
+        self.follows_time = if change == Change::Time { has_moved } else { old.follows_time };
+        self.entered = old.entered;
+        let (before, after) = (old.mark.style, self.mark.style);
+        // Two copies of a text would be overprinted, so its colour changes at once.
+        let is_restyled =
+            Style { opacity: after.opacity, ..before } != after && !matches!(self.mark.shape, Shape::Text(_));
+        self.old_style = if is_restyled { Some((before, 0.0)) } else { old.old_style };
+        if !has_moved {
+            self.origin = old.origin;
+        } else if change == Change::Step && !self.follows_time {
+            let approach = if old.is_displaced() { Approach::Redirect } else { Approach::Slide };
+            self.start_from(old.shape(), approach);
+        }
+    }
+
+    /// Starts or continues to fade the mark out where it is, below the mark with the index `order`.
+    pub(super) fn leave(&mut self, order: usize) {
+        self.order = order;
+        if self.left.is_none() {
+            self.mark.shape = self.shape();
+            self.mark.style = self.mark.style.faded(self.entered as f32);
+            (self.origin, self.old_style, self.entered, self.left) = (None, None, 1.0, Some(0.0));
+        }
+    }
+
+    /// Returns the shape as it is drawn now.
+    pub(super) fn shape(&self) -> Shape {
+        let mut shape = self.mark.shape.clone();
+        if let Some((origin, approach, progress)) = &self.origin {
+            let done =
+                if *approach == Approach::Redirect { ease_out(*progress) } else { smoothstep(*progress) };
+            shape.move_towards(origin, 1.0 - done);
+        }
+        shape
+    }
+
+    /// Returns the vector from the mark's true place to where it is drawn.
+    pub(super) fn offset(&self) -> Point {
+        match self.origin {
+            Some(_) => geometry(&self.shape()).0 - geometry(&self.mark.shape).0,
+            None => Point::default(),
+        }
+    }
+
+    /// Adds the mark to `picture` as it is drawn now.
+    pub(super) fn paint(&self, picture: &mut Scene) {
+        let layer = if self.is_traveling() { Layer::Labels } else { self.mark.layer };
+        let mut mark = Mark { shape: self.shape(), layer, ..self.mark };
+        let opacity = match (self.left, mark.identity.role, &mut mark.shape) {
+            (None, ..) => self.entered,
+            (Some(progress), MarkRole::Plain, _) => 1.0 - (2.0 * progress).min(1.0),
+            (Some(progress), MarkRole::Extent, Shape::Rect { rect, .. }) => {
+                rect.width *= 1.0 - smoothstep(progress);
+                1.0
+            }
+            // A datum, seat or arc stays until whatever replaces it has nearly arrived.
+            (Some(progress), ..) => 1.0 - progress * progress * progress,
+        };
+        if let (Some(progress), MarkRole::Coin) = (self.left, mark.identity.role) {
+            mark.transform(1.0, Point::new(0.0, -COIN_RISE * smoothstep(progress)));
+        }
+        mark.style = mark.style.faded(opacity as f32);
+        if let Some((style, progress)) = self.old_style {
+            // The opacities add up to more than 1, so that the background does not show through.
+            let done = smoothstep(progress);
+            picture.push(Mark { style: style.faded((opacity * (1.0 - done * done)) as f32), ..mark.clone() });
+            mark.style = mark.style.faded(ease_out(done) as f32);
+        }
+        if mark.style.opacity > 0.0 {
+            picture.push(mark);
+        }
+    }
+}

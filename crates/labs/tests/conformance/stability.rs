@@ -1,0 +1,121 @@
+//! Nothing moves without a cause, and whatever moves stays legible and comes to rest in the true frame.
+
+use std::collections::BTreeMap;
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
+use faultscope_testing::by_tier;
+
+use super::harness::{Check, per_lab};
+use super::{qualified_name, variants};
+
+pub(super) const CHECKS: &[Check] = &[
+    per_lab!(nodes_and_partitions_stay_in_place),
+    per_lab!(dots_never_cover_message_labels),
+    per_lab!(movements_end_in_the_true_frame),
+];
+
+/// Faults that change the state of every lab, but give no node a reason to move.
+const FAULTS: &str =
+    "@300000cut.n2;@700000heal;@750000cut.n1_c1;@1100000heal;@1200000crash.n1;@1600000restart.n1";
+const UNTIL_US: u64 = 2_000_000;
+/// The sizes of the diagram on a laptop and on a phone.
+const SIZES: [(f64, f64); 2] = [(870.0, 560.0), (390.0, 480.0)];
+
+/// Calls `check` with the successive frames of each variant under [`FAULTS`], at one size.
+fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dyn FnMut(&Session, &Scene)) {
+    for variant in variants(lab).take(by_tier(1, usize::MAX, usize::MAX)) {
+        let base = format!("{};r1;s1", qualified_name(lab, variant));
+        let open = |spec: String| {
+            Session::at_start(lab, &spec.parse().expect("the spec should parse"))
+                .unwrap_or_else(|error| panic!("{spec}: {error:?}"))
+        };
+        let has_client = open(base.clone()).run().config().nodes.iter().any(|node| node.id.is_client());
+        let mut session =
+            open(format!("{base};{}", FAULTS.replace("_c1", if has_client { "_c1" } else { "" })));
+        for now_us in (1_000..UNTIL_US).step_by(by_tier(23_000, 7_000, 3_000)) {
+            session.advance(now_us, 100_000);
+            let options = RenderOptions { width, height, now_us, ..RenderOptions::default() };
+            check(&session, &render(&session, &options));
+        }
+    }
+}
+
+/// Returns the outline of every node and partition.
+fn outlines(session: &Session, scene: &Scene) -> BTreeMap<HitTarget, Vec<Rect>> {
+    let mut outlines: BTreeMap<HitTarget, Vec<Rect>> = BTreeMap::new();
+    for target in session.world().nodes().map(|node| HitTarget::Node(node.id.code())) {
+        outlines.entry(target).or_default().extend(scene.body_of(target));
+    }
+    for mark in scene.layer(Layer::Partitions) {
+        outlines.entry(mark.hit_target).or_default().push(mark.bounds());
+    }
+    outlines
+}
+
+/// Only a node that is added to the run may displace others.
+fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
+    let mut problems = BTreeMap::new();
+    for size in SIZES {
+        let mut previous = (u64::MAX, 0, BTreeMap::new());
+        for_each_frame(lab, size, &mut |session, scene| {
+            let current = (session.now_us(), session.world().nodes().count(), outlines(session, scene));
+            let is_comparable = previous.0 < current.0 && previous.1 == current.1;
+            for (target, outline) in current.2.iter().filter(|_| is_comparable) {
+                if let Some(before) = previous.2.get(target).filter(|before| *before != outline) {
+                    problems.entry(format!("{target} at {size:?}")).or_insert_with(|| {
+                        let (from, to) = (before.first(), outline.first());
+                        format!("{from:.0?} to {to:.0?} in {}", session.spec_at_cursor())
+                    });
+                }
+            }
+            previous = current;
+        });
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+fn dots_never_cover_message_labels(lab: &'static Lab) {
+    for_each_frame(lab, SIZES[0], &mut |session, scene| {
+        let mut labels: Vec<&Mark> = Vec::new();
+        for mark in scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_))) {
+            let is_covered = |label: &&Mark| {
+                label.hit_target != mark.hit_target && label.bounds().intersects(mark.bounds())
+            };
+            match mark.shape {
+                Shape::Text(_) => labels.push(mark),
+                Shape::Circle { .. } => {
+                    assert!(!labels.iter().any(is_covered), "{}", session.spec_at_cursor())
+                }
+                _ => {}
+            }
+        }
+    });
+}
+
+/// A picture shows messages exactly, and only texts of true frames. It is the true frame once movements have ended.
+fn movements_end_in_the_true_frame(lab: &'static Lab) {
+    let (mut motion, mut true_texts, mut frames, mut moving_frames) = (Motion::default(), Vec::new(), 0, 0);
+    let text =
+        |mark: &Mark| if let Shape::Text(text) = &mark.shape { Some(text.content.clone()) } else { None };
+    let is_message = |mark: &&Mark| matches!(mark.hit_target, HitTarget::Message(_));
+    for_each_frame(lab, SIZES[0], &mut |session, scene| {
+        let (position, spec) = (session.cursor_position(), session.spec_at_cursor());
+        true_texts.extend(scene.marks().filter_map(text));
+        let picture = motion.advance(scene, position, Some(MOVEMENT_US / 4));
+        assert!(picture.marks().filter(is_message).eq(scene.marks().filter(is_message)), "{spec}");
+        assert!(
+            picture.marks().filter_map(text).all(|shown| true_texts.iter().rev().any(|it| *it == shown)),
+            "{spec}"
+        );
+        moving_frames += usize::from(*picture != *scene);
+        frames += 1;
+        if frames % 8 == 0 {
+            assert!(*motion.advance(scene, position, Some(MOVEMENT_US)) == *scene, "{spec}");
+        }
+    });
+    assert!(moving_frames > 0, "nothing moved in {frames} frames");
+}

@@ -1,0 +1,73 @@
+//! The identity of a mark, by which it is recognised in another scene.
+
+use std::hash::{Hash, Hasher};
+
+/// What a mark depicts, which determines how it enters and leaves an animated picture.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum MarkRole {
+    /// Fades in and out.
+    #[default]
+    Plain,
+    /// Is never interpolated, because it follows virtual time or is one of thousands.
+    Exact,
+    /// The body or payload of a message to this node. It is never interpolated.
+    Message(u16),
+    /// A datum known by its label. It comes from an arriving message with that payload, or grows in place.
+    Chip,
+    /// A datum known by a key. It comes from wherever that datum was last drawn, or grows in place.
+    Datum,
+    /// An entry of a log. It comes from an arriving message with a payload, or slides in from the right.
+    Cell,
+    /// A vote. It comes from any arriving message, or grows in place.
+    Vote,
+    /// A coin, which drops in from above and leaves upwards.
+    Coin,
+    /// A bar or arc, which extends from one end.
+    Extent,
+}
+
+/// The identity of a mark across scenes. It affects neither painting nor hit testing.
+///
+/// An identity need not be unique: marks that share one, a layer and a hit target are told apart by their shape
+/// and position. Marks with the default identity are recognised by those alone.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Identity {
+    /// The [`digest`] of the mark's name, or 0 if it has none.
+    pub name: u32,
+    /// The [`digest`] of the datum that the mark depicts, or 0 if there is none.
+    pub datum: u32,
+    /// What the mark depicts.
+    pub role: MarkRole,
+}
+
+impl Identity {
+    /// The identity of marks that are never interpolated.
+    pub const EXACT: Self = Self { name: 0, datum: 0, role: MarkRole::Exact };
+
+    /// Creates the identity of a plain mark with a name.
+    pub fn named(name: impl Hash) -> Self {
+        Self { name: digest(name), ..Self::default() }
+    }
+}
+
+/// Returns a hash of `value` that is never 0. It may differ between platforms, so use it only to test equality.
+pub fn digest(value: impl Hash) -> u32 {
+    let mut hasher = Fnv1a(0x811C_9DC5);
+    value.hash(&mut hasher);
+    hasher.0.max(1)
+}
+
+/// The 32-bit FNV-1a hash, which is fast for keys of a few bytes.
+struct Fnv1a(u32);
+
+impl Hasher for Fnv1a {
+    fn finish(&self) -> u64 {
+        self.0.into()
+    }
+
+    fn write(&mut self, bytes: &[u8]) {
+        for &byte in bytes {
+            self.0 = (self.0 ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        }
+    }
+}
