@@ -112,6 +112,19 @@ pub trait LabView: LabModel {
         lang: Lang,
     ) -> NodeAppearance;
 
+    /// Returns whether the entry at `index` in a node's log is committed, even if that node does not know it. The
+    /// log table draws such an entry solid, as the diagram does.
+    fn is_committed(
+        &self,
+        world: TypedWorld<'_, Self::Machine>,
+        history: &Self::History,
+        node: TypedNode<'_, Self::Machine>,
+        index: u64,
+    ) -> bool {
+        let _ = (world, history, node, index);
+        false
+    }
+
     /// Draws every node and the lab's data with the [toolkit](crate::lab::diagram). The default is a circle of
     /// discs.
     fn draw(&self, world: TypedWorld<'_, Self::Machine>, history: &Self::History, diagram: &mut Diagram<'_>) {

@@ -57,10 +57,15 @@ pub fn log_table(session: &Session, max_columns: usize, lang: Lang) -> Option<Lo
         .map(|(node, appearance)| {
             let log = appearance.log_indices.unwrap_or_default();
             let at = |index: &u64| log.iter().position(|known| known == index);
+            let cell = |index: &u64| {
+                let mut cell = appearance.cells.get(at(index)?)?.clone();
+                cell.is_tentative = cell.is_tentative && !variant.is_committed(session.state(), node, *index);
+                Some(cell)
+            };
             LogRow {
                 node: node.id,
                 is_down: node.status == Status::Down,
-                cells: indices.iter().map(|index| appearance.cells.get(at(index)?).cloned()).collect(),
+                cells: indices.iter().map(cell).collect(),
                 committed: appearance
                     .commit_bar
                     .and_then(|bar| (bar as u64).checked_sub(u64::from(is_zero_based))),

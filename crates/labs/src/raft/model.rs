@@ -123,6 +123,7 @@ impl LabModel for RaftModel {
         let mut settings = vec![
             setting::SERVERS.schema(),
             setting::CLIENTS.schema(),
+            setting::COMMANDS.schema(),
             setting::ELECTION_TIMEOUT_US.schema(),
             setting::HEARTBEAT_US.schema(),
             setting::CLIENT_RETRY_US.schema(),
@@ -162,8 +163,14 @@ impl LabModel for RaftModel {
         };
         let factory = TypedFactory {
             params: Arc::new(params),
-            workload: (clients > 0)
-                .then(|| settings.workload(300_000..400_000, setting::THINK_US, u64::MAX, next_command)),
+            workload: (clients > 0).then(|| {
+                settings.workload(
+                    300_000..400_000,
+                    setting::THINK_US,
+                    settings.read(setting::COMMANDS),
+                    next_command,
+                )
+            }),
             parse_command: match self.base.changes {
                 MembershipMode::Joint => |tokens| parse_command(COMMANDS.len(), tokens),
                 MembershipMode::Single => |tokens| parse_command(SINGLE_CHANGE_COMMAND_COUNT, tokens),

@@ -5,6 +5,7 @@ use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppe
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
 
+use super::tally::Tally;
 use crate::raft::query::is_writing;
 use crate::raft::strings::{self, format_op_short, timer_name};
 use crate::raft::{Node, World};
@@ -53,10 +54,10 @@ pub(super) fn server_appearance(
         Role::Leader => (strings::LEADER, Outline::Thick),
     };
     let durable = node.durable().map_or(0, |stable| stable.log.last_index());
-    let remark = if is_non_member(world, node.id) {
-        strings::NOT_A_MEMBER.get(lang).to_owned()
-    } else {
-        status_text(server, lang)
+    let (remark, severity) = match Tally::new(world, node.id, server) {
+        _ if is_non_member(world, node.id) => (strings::NOT_A_MEMBER.get(lang).to_owned(), Severity::Normal),
+        Some(tally) => tally.status(lang),
+        None => (follower_status(server, lang), Severity::Normal),
     };
     NodeAppearance {
         epoch: server.current_term,
@@ -64,7 +65,7 @@ pub(super) fn server_appearance(
         outline,
         role: role.get(lang).to_owned(),
         remark,
-        severity: Severity::Normal,
+        severity,
         cells: cells(&server.log, server.commit_index.min(durable)),
         log_indices: Some(visible_indexes(&server.log).collect()),
         earlier_cells: hidden_entry_count(&server.log),
@@ -96,20 +97,11 @@ fn is_non_member(world: World<'_>, id: NodeId) -> bool {
     states.peek().is_some() && states.all(|server| !server.config.voters().contains(id))
 }
 
-fn status_text(server: &Server, lang: Lang) -> String {
-    let voters = server.config.voters().len();
-    if server.blocked_commit_index().is_some() {
-        return strings::NEEDS_OWN_TERM.fill(lang, &[("t", &server.current_term.to_string())]);
-    }
-    match (server.role, server.voted_for, server.leader_id) {
-        (Role::Leader, ..) if server.commit_index > 0 => {
-            strings::COMMITS.fill(lang, &[("n", &server.commit_index.to_string())])
-        }
-        (Role::Leader | Role::Candidate | Role::PreCandidate, ..) => strings::VOTES
-            .fill(lang, &[("n", &server.votes_granted.len().to_string()), ("m", &voters.to_string())]),
-        (Role::Follower, _, Some(leader)) => strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]),
-        (Role::Follower, Some(voted), None) => strings::VOTED.fill(lang, &[("n", &voted.to_string())]),
-        (Role::Follower, None, None) => strings::NO_LEADER.get(lang).to_owned(),
+fn follower_status(server: &Server, lang: Lang) -> String {
+    match (server.leader_id, server.voted_for) {
+        (Some(leader), _) => strings::FOLLOWS.fill(lang, &[("n", &leader.to_string())]),
+        (None, Some(voted)) => strings::VOTED.fill(lang, &[("n", &voted.to_string())]),
+        (None, None) => strings::NO_LEADER.get(lang).to_owned(),
     }
 }
 
@@ -140,7 +132,7 @@ fn cells(log: &Log, commit_index: u64) -> Vec<LogCell> {
 pub(super) fn crashed_appearance(stable: &Stable) -> NodeAppearance {
     NodeAppearance {
         epoch: stable.current_term,
-        cells: cells(&stable.log, stable.log.last_index()),
+        cells: cells(&stable.log, 0),
         log_indices: Some(visible_indexes(&stable.log).collect()),
         earlier_cells: hidden_entry_count(&stable.log),
         ..NodeAppearance::default()

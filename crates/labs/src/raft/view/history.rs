@@ -4,9 +4,10 @@ use std::collections::VecDeque;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_protocol::raft::{Command, Entry, Raft, Reply, Role, Server};
+use faultscope_protocol::raft::{Command, Entry, Message, Raft, Reply, Role, Server};
 use faultscope_sim::History;
 
+use super::tally::{Subject, supporters};
 use crate::raft::{Step, World};
 
 /// The number of committed entries retained, which exceeds the length of any visible log.
@@ -30,6 +31,14 @@ pub(super) struct LatestCommand {
     pub(super) replied_us: Option<u64>,
 }
 
+/// The supporters of a candidate or leader, in the order in which they responded, so that none changes seats.
+#[derive(Clone, Default)]
+struct Arrivals {
+    /// The term, whether it is a pre-vote, and the index of the entry, or 0 for votes.
+    round: (u64, bool, u64),
+    servers: Vec<NodeId>,
+}
+
 /// The commits, roles and requests that the diagram still shows after a node crashes.
 #[derive(Clone, Default)]
 pub(in crate::raft) struct RaftHistory {
@@ -38,6 +47,7 @@ pub(in crate::raft) struct RaftHistory {
     /// The role in which each server last ran.
     pub(super) roles: VecMap<NodeId, Role>,
     pub(super) requests: VecMap<NodeId, LatestCommand>,
+    arrivals: VecMap<NodeId, Arrivals>,
 }
 
 impl RaftHistory {
@@ -52,6 +62,41 @@ impl RaftHistory {
             |server: &Server| index <= server.commit_index && server.log.get(index) == Some(entry);
         self.commits().any(|commit| commit.index == index && commit.entry == *entry)
             || world.servers().filter_map(|node| node.machine()?.as_server()).any(has_committed)
+    }
+
+    /// Returns the servers that have voted for `id` or stored its newest entry, earliest first.
+    pub(super) fn arrivals(&self, id: NodeId) -> &[NodeId] {
+        self.arrivals.get(&id).map_or(&[], |arrivals| &arrivals.servers)
+    }
+
+    fn record_arrivals(&mut self, id: NodeId, server: &Server, step: Step<'_>) {
+        if server.role == Role::Follower {
+            self.arrivals.remove(&id);
+            return;
+        }
+        let (subject, mut counted) = supporters(id, server);
+        let index = if subject == Subject::Votes { 0 } else { server.log.last_index() };
+        let round = (server.current_term, server.role == Role::PreCandidate, index);
+        let arrivals = self.arrivals.entry(id).or_default();
+        if arrivals.round != round {
+            arrivals.round = round;
+            arrivals.servers.clear();
+        }
+        if subject == Subject::Votes && server.role == Role::Leader {
+            // The winner has stopped counting, but a vote that arrives late still takes its seat.
+            let vote = Message::RequestVoteReply { term: server.current_term, vote_granted: true };
+            counted = step
+                .from
+                .filter(|_| step.delivered() == Some(&vote))
+                .map_or(counted, |from| counted.with(from));
+        } else {
+            arrivals.servers.retain(|&other| counted.contains(other));
+        }
+        for other in std::iter::once(id).chain(counted.iter()) {
+            if !arrivals.servers.contains(&other) {
+                arrivals.servers.push(other);
+            }
+        }
     }
 
     fn record_commits(&mut self, server: &Server) {
@@ -72,6 +117,7 @@ impl History<Raft> for RaftHistory {
         if let Some(server) = node.machine().and_then(Raft::as_server) {
             self.roles.insert(node.id, server.role);
             self.record_commits(server);
+            self.record_arrivals(node.id, server, step);
         }
         let Some(op) = step.op else { return };
         if let Some(&command) = step.command() {

@@ -26,7 +26,7 @@ pub(super) struct LogLayout<'a> {
 }
 
 /// Returns a server's log, from disk if it is down.
-fn log_of(node: Node<'_>) -> Option<&Log> {
+pub(super) fn log_of(node: Node<'_>) -> Option<&Log> {
     match node.machine() {
         Some(raft) => raft.as_server().map(|server| &server.log),
         None => node.durable().map(|stable| &stable.log),

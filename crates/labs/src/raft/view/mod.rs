@@ -1,4 +1,4 @@
-//! The view, whose diagram shows servers on a circle in the colour of their term, each with its role, votes and
+//! The view, whose diagram shows servers on a circle in the colour of their term, each with its role, tally and
 //! log.
 //!
 //! Where there is no space beside the servers, their logs form a table instead.
@@ -7,26 +7,27 @@ mod appearance;
 mod fields;
 mod history;
 mod log;
+mod messages;
+mod tally;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
-use faultscope_framework::lab::diagram::{
-    Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::linearizability;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use serde_json::{Map, json};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
 use self::history::{LatestCommand, RaftHistory};
-use self::log::{LogLayout, entry_chip};
+use self::log::{LogLayout, log_of};
+use self::tally::{Subject, Tally};
 use super::model::RaftModel;
 use super::strings::{self, command, format_op_short, property, timer_name};
 use super::{Node, World, query};
@@ -70,6 +71,11 @@ impl LabView for RaftModel {
         }
     }
 
+    fn is_committed(&self, world: World<'_>, history: &RaftHistory, node: Node<'_>, index: u64) -> bool {
+        let entry = log_of(node).and_then(|log| log.get(index));
+        entry.is_some_and(|entry| history.is_committed(world, index, entry))
+    }
+
     fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
         let view = FrameInputs { world, history, logs: LogLayout::new(world, history, diagram) };
         let area = diagram.area();
@@ -96,84 +102,11 @@ impl LabView for RaftModel {
     fn message_style(
         &self,
         world: World<'_>,
-        (from, to): (NodeId, NodeId),
+        ends: (NodeId, NodeId),
         message: &Message,
         lang: Lang,
     ) -> MessageStyle {
-        let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
-        let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
-        let carrying = |style: MessageStyle, label: String, term: u64| {
-            style.with_payload(Chip::new(label, Tint::Epoch(term)))
-        };
-        let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
-        match *message {
-            Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
-                carrying(named(), format!("{from}?"), term)
-            }
-            Message::RequestVoteReply { term, vote_granted: true } => {
-                carrying(localized(strings::VOTE), format!("{from} ✓"), term)
-            }
-            Message::PreVoteReply { term, vote_granted: true, .. } => {
-                carrying(localized(strings::PRE_VOTE), format!("{from} ✓"), term)
-            }
-            Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => {
-                localized(strings::VOTE_REFUSED)
-            }
-            Message::AppendEntries { ref entries, .. } if !entries.is_empty() => {
-                let mut chip = entries.last().map(entry_chip).unwrap_or_default();
-                if entries.len() > 1 {
-                    chip.label = format!("+{}", entries.len());
-                }
-                named().with_payload(chip)
-            }
-            Message::AppendEntries { term, leader_commit, .. }
-            | Message::Heartbeat { term, leader_commit, .. } => {
-                let is_news = recipient.is_some_and(|server| {
-                    (server.current_term, server.leader_id) != (term, Some(from))
-                        || server.commit_index < leader_commit
-                });
-                if is_news { localized(strings::HEARTBEAT) } else { MessageStyle::background() }
-            }
-            Message::AppendEntriesReply { term, success: true, match_index, .. }
-            | Message::InstallSnapshotReply { term, match_index } => {
-                match recipient.and_then(|server| server.match_index.get(&from)) {
-                    Some(&known) if known < match_index => {
-                        carrying(localized(strings::ACK), format!("#{match_index} ✓"), term)
-                    }
-                    _ => MessageStyle::background(),
-                }
-            }
-            Message::AppendEntriesReply { term, .. }
-                if recipient.is_none_or(|server| server.current_term >= term) =>
-            {
-                localized(strings::LOG_MISMATCH)
-            }
-            Message::AppendEntriesReply { term, .. } => {
-                carrying(localized(strings::REJECTED), format!("T{term}"), term)
-            }
-            Message::HeartbeatReply { .. } => MessageStyle::background(),
-            Message::InstallSnapshot { ref snapshot, .. } => {
-                carrying(named(), format!("≤{}", snapshot.last_included_index), 0)
-            }
-            Message::ClientRequest { ref op, .. } => {
-                carrying(localized(strings::REQUEST), format_op_short(op), 0)
-            }
-            Message::ClientReply { value: Some(Value::Read(Some(value))), .. } => {
-                carrying(localized(strings::RESPONSE), value.to_string(), 0)
-            }
-            Message::ClientReply { value: Some(value), .. } => {
-                MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
-            }
-            Message::ClientReply { leader_hint: Some(leader), .. } => {
-                MessageStyle::labeled(strings::REDIRECT.fill(lang, &[("leader", &leader.to_string())]))
-            }
-            Message::ClientReply { .. } => {
-                MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))
-            }
-            Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
-                carrying(named(), strings::message(message, false), 0)
-            }
-        }
+        messages::style(world, ends, message, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -235,9 +168,9 @@ struct FrameInputs<'a> {
 }
 
 impl FrameInputs<'_> {
-    /// Draws a server with its role, votes and log beside it. If space is short, the log takes priority.
+    /// Draws a server with its role, tally and log beside it. If space is short, the log takes priority.
     fn draw_with_panel(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
-        let style = self.server_style(diagram, node, slot.disc);
+        let mut style = self.server_style(diagram, node, slot.disc);
         diagram.node(node.id, slot.disc, &style);
         diagram.panel(node.id, slot.label);
         let mut spare = slot.label.height - TITLE_HEIGHT - Chip::HEIGHT - 2.0;
@@ -246,15 +179,21 @@ impl FrameInputs<'_> {
             spare -= height;
             height
         };
-        let (campaign, note) = (candidate_or_leader(node), self.note(diagram, node));
+        let (campaign, note) = (self.tally(node), self.note(diagram, node));
+        if campaign.as_ref().is_some_and(Tally::cannot_commit)
+            && style.status_tint == Tint::Warn
+            && title_width(&style) > slot.label.width
+        {
+            diagram.localize(strings::CANNOT_COMMIT_SHORT).clone_into(&mut style.status);
+        }
         let note_height = claim(note.is_some(), NOTE_HEIGHT, NOTE_HEIGHT);
         let tally_height = claim(campaign.is_some(), 16.0, 36.0);
         let caption_height = claim(campaign.is_some(), 13.0, 14.0);
         let mut panel = slot.label.inset(0.0, spare / 2.0);
         draw_title(diagram, node.id, panel.take_top(TITLE_HEIGHT), &style, Anchor::Start);
-        let (tally, caption) = (panel.take_top(tally_height), panel.take_top(caption_height));
-        if let Some(server) = campaign.filter(|_| tally_height > 0.0) {
-            self.draw_votes(diagram, node.id, server, tally.inset(0.0, tally_height / 12.0), caption);
+        let (row, caption) = (panel.take_top(tally_height), panel.take_top(caption_height));
+        if let Some(tally) = campaign.filter(|_| tally_height > 0.0) {
+            self.draw_tally(diagram, node, &tally, row.inset(0.0, tally_height / 12.0), caption);
         }
         panel.take_top(2.0);
         self.logs.draw(diagram, node, panel.take_top(Chip::HEIGHT));
@@ -275,18 +214,18 @@ impl FrameInputs<'_> {
         for (node, slot) in self.world.servers().zip(&slots) {
             let disc = slot.disc.inset(1.0, 1.0);
             let mut style = self.server_style(diagram, node, disc);
-            // Short titles stay clear of the messages. A leader shows its vote count instead of a tally.
+            // Short titles stay clear of the messages. A leader shows a count instead of seats.
+            let tally = self.tally(node);
             if style.status_tint != Tint::Danger {
-                let votes = |server: &Server| {
-                    format!("{}/{} ✓", server.votes_granted.len(), server.config.voters().len())
-                };
-                style.status = leader(node).map(votes).unwrap_or_default();
+                let counted = tally.as_ref().filter(|tally| tally.subject != Subject::Votes);
+                let score = counted.map(Tally::score).map(|(count, voters)| format!("{count}/{voters}"));
+                style.status = score.unwrap_or_default();
             }
             diagram.node(node.id, disc, &style);
-            match candidate_or_leader(node).filter(|server| server.role != Role::Leader) {
-                Some(server) => {
-                    let tally = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
-                    self.draw_votes(diagram, node.id, server, tally, Rect::default());
+            match tally.filter(|_| leader(node).is_none()) {
+                Some(tally) => {
+                    let row = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
+                    self.draw_tally(diagram, node, &tally, row, Rect::default());
                 }
                 None => draw_title(diagram, node.id, slot.label, &style, Anchor::Middle),
             }
@@ -325,8 +264,9 @@ impl FrameInputs<'_> {
             let rank = (server.role == Role::Leader, server.current_term);
             let index = terms.partition_point(|other| *other >= rank);
             terms.insert(index, rank);
-            let status = diagram.node_style(node.id, NodeShape::Disc).status;
-            facts.insert(first_status + index, (node.id, (status, ColorToken::InkSoft)));
+            let style = diagram.node_style(node.id, NodeShape::Disc);
+            let color = if style.status_tint == Tint::Warn { ColorToken::Warn } else { ColorToken::InkSoft };
+            facts.insert(first_status + index, (node.id, (style.status, color)));
         }
         facts.extend(others.into_iter().filter(|(id, _)| has_requests || !id.is_client()));
         let mut widgets = diagram.widgets(None);
@@ -377,33 +317,21 @@ impl FrameInputs<'_> {
         others.filter_map(leader).find(|other| other.current_term == term)
     }
 
-    /// Draws the votes that a server has won, with one tally for each configuration that must agree.
-    fn draw_votes(&self, diagram: &mut Diagram<'_>, id: NodeId, server: &Server, row: Rect, caption: Rect) {
-        let other_leader = self.world.node(id).and_then(|node| self.other_leader_in_term(diagram, node));
-        let vote = |voter: NodeId| {
-            let is_double = other_leader.is_some_and(|other| other.votes_granted.contains(&voter));
-            let state = if is_double { VoteState::No } else { VoteState::Yes };
-            Vote { label: voter.to_string(), state, tint: Tint::Epoch(server.current_term) }
-        };
-        let mut configs: Vec<MemberSet> = vec![server.config.outgoing, server.config.members];
-        configs.retain(|members| !members.is_empty());
-        let (label, is_hidden) = (diagram.localize(strings::MAJORITY), diagram.options.is_question_open);
-        let mut widgets = diagram.widgets(id);
-        for (index, members) in configs.iter().enumerate() {
-            // A server's own vote comes first.
-            let others = server.votes_granted.iter().copied().filter(|&voter| voter != id);
-            let voters = std::iter::once(id).chain(others).filter(|&voter| members.contains(voter));
-            let mut votes: Vec<Vote> = voters.map(vote).collect();
-            votes.resize(members.len() as usize, Vote::default());
-            let (rect, majority) = (row.column(index, configs.len(), 6.0), votes.len() / 2 + 1);
-            let width = widgets.tally(rect, &votes, if is_hidden { 0 } else { majority });
-            if configs.len() == 1 && !is_hidden {
-                let x = rect.x + width * majority as f64 / votes.len() as f64;
-                let center = Point::new(x, caption.center().y);
-                let bounds = Rect::from_center(center, 60.0, caption.height).moved_into(caption);
-                widgets.text(bounds, label, font::CAPTION.middle(), ColorToken::InkSoft);
-            }
-        }
+    fn tally<'a>(&self, node: Node<'a>) -> Option<Tally<'a>> {
+        Tally::new(self.world, node.id, node.machine()?.as_server()?)
+    }
+
+    fn draw_tally(
+        &self,
+        diagram: &mut Diagram<'_>,
+        node: Node<'_>,
+        tally: &Tally<'_>,
+        row: Rect,
+        caption: Rect,
+    ) {
+        let rival_votes = self.other_leader_in_term(diagram, node).map(|rival| &rival.votes_granted);
+        let double_voters: MemberSet = rival_votes.into_iter().flatten().copied().collect();
+        tally.draw(diagram, (self.history.arrivals(node.id), double_voters), row, caption);
     }
 
     /// Returns the text and colour of a node's annotation: a violation if any, otherwise its lease and request.
@@ -475,10 +403,13 @@ impl FrameInputs<'_> {
     }
 }
 
+fn title_width(style: &NodeStyle) -> f64 {
+    font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 4.0
+}
+
 /// Draws a server's role and status on one line. An urgent status replaces the role if both do not fit.
 fn draw_title(diagram: &mut Diagram<'_>, id: NodeId, rect: Rect, style: &NodeStyle, anchor: Anchor) {
-    let width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 4.0;
-    if style.status_tint == Tint::Danger && width > rect.width {
+    if style.status_tint == Tint::Danger && title_width(style) > rect.width {
         diagram.widgets(id).text(rect, &style.status, font::BODY.anchored(anchor), ColorToken::Danger);
     } else {
         diagram.caption(id, rect, style, anchor);

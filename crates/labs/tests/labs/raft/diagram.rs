@@ -1,6 +1,9 @@
 //! Compares the diagram with the servers' state.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::log_table::log_table;
+use faultscope_framework::run::session::Session;
 use faultscope_labs::raft::LAB;
 use faultscope_protocol::raft::{LogOperation, Raft, Role, key_name};
 use faultscope_sim::TypedWorld;
@@ -24,7 +27,7 @@ fn terms_votes_and_logs_match_state() {
                 };
                 assert_shows(session, node.id, &label);
             }
-            for voter in server.votes_granted.iter().filter(|_| server.role != Role::Follower) {
+            for voter in server.votes_granted.iter().filter(|_| server.role == Role::Candidate) {
                 assert_shows(session, node.id, &voter.to_string());
             }
             let is_shown_as_leader = node_labels(session, node.id).iter().any(|label| label == "Leader");
@@ -41,5 +44,67 @@ fn violations_are_marked_on_the_responsible_node() {
         (counterexample(&LAB, "local-read"), 300_000, NodeId::client(1), "stale: got x=–"),
     ] {
         assert_shows(&session_at(spec, at_us), node, label);
+    }
+}
+
+/// A run in which n1 wins term 1 and commits x=1 before 200 ms, and no other server times out.
+const SETTLED: &str = "raft:basic;r1;s1;clients=0;election_timeout_us=8000000-9000000;latency_us=10000-10000;\
+    disk_us=0-0;@10000fire.n1.0;@100000do.n1.write.x.1";
+
+/// Returns the servers in n1's tally, from the left.
+fn seats(session: &Session) -> Vec<String> {
+    let labels = node_labels(session, NodeId::server(1)).into_iter();
+    // One of the ids is the label of n1's disc.
+    let mut ids: Vec<String> = labels.filter(|label| label.parse::<NodeId>().is_ok()).collect();
+    let own = ids.iter().rposition(|id| id == "n1").expect("n1 should be labelled");
+    ids.remove(own);
+    ids
+}
+
+#[test]
+fn the_leader_counts_the_replicas_of_its_newest_entry() {
+    let all = ["n1", "n2", "n3", "n4", "n5"];
+    let write = "@210000do.n1.write.y.2";
+    for (faults, at_ms, status, seated) in [
+        (String::new(), 15, "1 of 5 votes", &all[..1]),
+        (String::new(), 90, "elected", &all),
+        (String::new(), 105, "x=1 on 1 of 5", &all[..1]),
+        (String::new(), 190, "x=1 committed", &all),
+        (";@200000cut.n1_n2".to_owned(), 300, "reaches 2 of 5", &all[..2]),
+        (format!(";@200000cut.n1_n2;{write}"), 300, "2 of 5: cannot commit", &all[..2]),
+        (format!(";@200000oneway.n2_n3_n4_n5.n1;{write}"), 300, "1 of 5: cannot commit", &all[..1]),
+        (format!(";@200000crash.n4;{write}"), 300, "y=2 committed", &["n1", "n2", "n3", "n5"]),
+        (
+            format!(";@200000crash.n2;@200001crash.n3;@200002pause.n4;{write}"),
+            300,
+            "2 of 5: cannot commit",
+            &["n1", "n5"],
+        ),
+        // A late acknowledgement takes the next free seat.
+        (
+            format!(";@200000pause.n2;{write};@250000resume.n2"),
+            300,
+            "y=2 committed",
+            &["n1", "n3", "n4", "n5", "n2"],
+        ),
+    ] {
+        let session = session_at(&format!("{SETTLED}{faults}"), at_ms * 1_000);
+        assert_shows(&session, NodeId::server(1), status);
+        assert_eq!(seats(&session), seated, "{faults} at {at_ms} ms");
+    }
+}
+
+#[test]
+fn the_log_table_marks_an_entry_as_committed_before_the_followers_know() {
+    for (faults, at_us, is_tentative) in [
+        ("", 115_000, true),
+        ("", 121_000, false),
+        (";@121000crash.n1", 300_000, false),
+        (";@115000crash.n1", 300_000, true),
+    ] {
+        let session = session_at(&format!("{SETTLED}{faults}"), at_us);
+        let table = log_table(&session, 8, Lang::En).expect("the servers should have logs");
+        let cells = table.rows.iter().map(|row| row.cells[0].as_ref().map(|cell| cell.is_tentative));
+        assert_eq!(cells.collect::<Vec<_>>(), [Some(is_tentative); 5], "{faults} at {at_us} µs");
     }
 }

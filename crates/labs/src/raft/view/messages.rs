@@ -1,0 +1,99 @@
+//! The look of messages in flight. A message is in the foreground only if it tells its recipient something new.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::raft::{Message, Raft, Reply, Value};
+use faultscope_sim::Status;
+
+use super::log::entry_chip;
+use crate::raft::strings::{self, format_op_short};
+use crate::raft::{Node, World};
+
+pub(super) fn style(
+    world: World<'_>,
+    (from, to): (NodeId, NodeId),
+    message: &Message,
+    lang: Lang,
+) -> MessageStyle {
+    let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
+    let localized = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
+    let carrying = |style: MessageStyle, label: String, term: u64| {
+        style.with_payload(Chip::new(label, Tint::Epoch(term)))
+    };
+    let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
+    let ticked = |text: LocalizedText, term: u64| carrying(localized(text), format!("{from} ✓"), term);
+    match *message {
+        Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
+            carrying(named(), format!("{from}?"), term)
+        }
+        Message::RequestVoteReply { term, vote_granted: true } => ticked(strings::VOTE, term),
+        Message::PreVoteReply { term, vote_granted: true, .. } => ticked(strings::PRE_VOTE, term),
+        Message::RequestVoteReply { .. } | Message::PreVoteReply { .. } => localized(strings::VOTE_REFUSED),
+        Message::AppendEntries { ref entries, .. } if !entries.is_empty() => {
+            let mut chip = entries.last().map(entry_chip).unwrap_or_default();
+            if entries.len() > 1 {
+                chip.label = format!("+{}", entries.len());
+            }
+            named().with_payload(chip)
+        }
+        Message::AppendEntries { term, leader_commit, .. }
+        | Message::Heartbeat { term, leader_commit, .. } => {
+            let is_news = recipient.is_some_and(|server| {
+                (server.current_term, server.leader_id) != (term, Some(from))
+                    || server.commit_index < leader_commit
+            });
+            // Otherwise every heartbeat to a frozen or unreachable server would be news, for as long as the fault lasts.
+            let will_be_read = world.node(to).is_some_and(|node| node.status == Status::Up)
+                && !world.is_partitioned(from, to);
+            MessageStyle { is_background: !(is_news && will_be_read), ..localized(strings::HEARTBEAT) }
+        }
+        Message::AppendEntriesReply { term, success: true, match_index, .. }
+        | Message::InstallSnapshotReply { term, match_index } => {
+            let known = recipient.and_then(|server| server.match_index.get(&from));
+            if known.is_some_and(|&known| known < match_index) && !is_repeated(world, (from, to), message) {
+                ticked(strings::ACK, term)
+            } else {
+                MessageStyle::background()
+            }
+        }
+        Message::AppendEntriesReply { term, .. }
+            if recipient.is_none_or(|server| server.current_term >= term) =>
+        {
+            localized(strings::LOG_MISMATCH)
+        }
+        Message::AppendEntriesReply { term, .. } => {
+            carrying(localized(strings::REJECTED), format!("T{term}"), term)
+        }
+        Message::HeartbeatReply { .. } => MessageStyle::background(),
+        Message::InstallSnapshot { ref snapshot, .. } => {
+            carrying(named(), format!("≤{}", snapshot.last_included_index), 0)
+        }
+        Message::ClientRequest { ref op, .. } => {
+            carrying(localized(strings::REQUEST), format_op_short(op), 0)
+        }
+        Message::ClientReply { value: Some(Value::Read(Some(value))), .. } => {
+            carrying(localized(strings::RESPONSE), value.to_string(), 0)
+        }
+        Message::ClientReply { value: Some(value), .. } => {
+            MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
+        }
+        Message::ClientReply { leader_hint: Some(leader), .. } => {
+            MessageStyle::labeled(strings::REDIRECT.fill(lang, &[("leader", &leader.to_string())]))
+        }
+        Message::ClientReply { .. } => {
+            MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))
+        }
+        Message::AddServer { .. } | Message::RemoveServer { .. } | Message::ReplaceServer { .. } => {
+            carrying(named(), strings::message(message, false), 0)
+        }
+    }
+}
+
+/// Returns whether an equal message on the same link will arrive before `message`, as when a follower acknowledges
+/// both an entry and the heartbeat just behind it.
+fn is_repeated(world: World<'_>, link: (NodeId, NodeId), message: &Message) -> bool {
+    let copies =
+        world.messages_in_flight().filter(|other| (other.from, other.to) == link && other.body == message);
+    copies.min_by_key(|other| other.arrives_us).is_some_and(|first| !std::ptr::eq(first.body, message))
+}

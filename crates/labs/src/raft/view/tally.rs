@@ -1,0 +1,156 @@
+//! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::Severity;
+use faultscope_framework::lab::diagram::{Diagram, Tint, Vote, VoteState, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_protocol::raft::{LogOperation, MemberSet, Role, Server};
+use faultscope_scene::{ColorToken, Point, Rect};
+use faultscope_sim::Status;
+
+use crate::raft::World;
+use crate::raft::strings::{self, format_op_short};
+
+/// The thing that a tally counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Subject {
+    /// The votes or pre-votes in the server's term.
+    Votes,
+    /// The servers that are known to have stored the leader's newest entry.
+    Replicas,
+    /// The servers that a leader can reach, if they are too few and it has nothing to commit. Its past successes
+    /// would suggest that it still has a majority.
+    Reachable,
+}
+
+/// The tally of a candidate or leader.
+pub(super) struct Tally<'a> {
+    id: NodeId,
+    server: &'a Server,
+    pub(super) subject: Subject,
+    /// The servers that count.
+    pub(super) counted: MemberSet,
+    /// Whether the servers that count, with all that the leader can still reach, are too few for a majority.
+    is_stuck: bool,
+}
+
+/// Returns the servers whose votes or acknowledgements `server` has counted. A new leader keeps its votes until
+/// it has a command to replicate or learns of a replica.
+pub(super) fn supporters(id: NodeId, server: &Server) -> (Subject, MemberSet) {
+    let last_index = server.log.last_index();
+    let has_command = server
+        .log
+        .get(last_index)
+        .is_some_and(|entry| entry.term == server.current_term && entry.op != LogOperation::Noop);
+    if server.role == Role::Leader && (has_command || server.match_index.values().any(|&index| index > 0)) {
+        let followers = server.match_index.iter().filter(|&(_, &index)| index >= last_index);
+        (Subject::Replicas, followers.map(|(&follower, _)| follower).collect::<MemberSet>().with(id))
+    } else {
+        (Subject::Votes, server.votes_granted.iter().copied().collect())
+    }
+}
+
+impl<'a> Tally<'a> {
+    /// Returns the tally of a server, or `None` for a follower.
+    pub(super) fn new(world: World<'_>, id: NodeId, server: &'a Server) -> Option<Self> {
+        if server.role == Role::Follower {
+            return None;
+        }
+        let is_reachable = |other: NodeId| {
+            let is_up = world.node(other).is_some_and(|node| node.status == Status::Up);
+            other == id || is_up && !world.is_partitioned(id, other) && !world.is_partitioned(other, id)
+        };
+        let (mut subject, mut counted) = supporters(id, server);
+        let is_pending = subject == Subject::Replicas && server.commit_index < server.log.last_index();
+        let may_count = |other: NodeId| is_reachable(other) || is_pending && counted.contains(other);
+        let is_stuck = server.role == Role::Leader && !server.config.is_majority(may_count);
+        if is_stuck && !is_pending {
+            subject = Subject::Reachable;
+            counted = server.config.voters().iter().filter(|&other| is_reachable(other)).collect();
+        }
+        Some(Self { id, server, subject, counted, is_stuck })
+    }
+
+    /// Returns the number of voters that count, and the number of all voters.
+    pub(super) fn score(&self) -> (usize, usize) {
+        let voters = self.server.config.voters();
+        (voters.iter().filter(|&voter| self.counted.contains(voter)).count(), voters.len() as usize)
+    }
+
+    /// Returns whether the leader has an entry that it cannot commit until a fault ends.
+    pub(super) fn cannot_commit(&self) -> bool {
+        self.is_stuck && self.subject == Subject::Replicas
+    }
+
+    /// Returns the tally in a few words, such as "2 of 5: cannot commit".
+    pub(super) fn status(&self, lang: Lang) -> (String, Severity) {
+        let (server, last_index) = (self.server, self.server.log.last_index());
+        let text = match self.subject {
+            Subject::Votes if server.role == Role::Leader => strings::ELECTED,
+            Subject::Votes => strings::VOTES,
+            Subject::Reachable => strings::REACHES,
+            Subject::Replicas if self.is_stuck => strings::CANNOT_COMMIT,
+            Subject::Replicas if server.commit_index >= last_index => strings::ENTRY_COMMITTED,
+            Subject::Replicas if server.blocked_commit_index() == Some(last_index) => strings::NEEDS_OWN_TERM,
+            Subject::Replicas => strings::ENTRY_REPLICAS,
+        };
+        let entry = server.log.get(last_index);
+        let entry = entry.map_or_else(|| format!("#{last_index}"), |entry| format_op_short(&entry.op));
+        let (count, voters) = self.score();
+        let values = [
+            ("entry", &*entry),
+            ("n", &count.to_string()),
+            ("m", &voters.to_string()),
+            ("t", &server.current_term.to_string()),
+        ];
+        (text.fill(lang, &values), if self.is_stuck { Severity::Warn } else { Severity::Normal })
+    }
+
+    /// Draws one row of seats for each configuration that must agree. `arrivals` are the supporters in the order
+    /// in which they responded, and `double_voters` have also voted for another leader in this term.
+    pub(super) fn draw(
+        &self,
+        diagram: &mut Diagram<'_>,
+        (arrivals, double_voters): (&[NodeId], MemberSet),
+        row: Rect,
+        mut caption: Rect,
+    ) {
+        // A double vote stays in view even if its leader has been cut off.
+        let subject =
+            if double_voters.is_empty() { self.subject } else { supporters(self.id, self.server).0 };
+        let (noun, voters): (LocalizedText, Vec<NodeId>) = match subject {
+            Subject::Votes => (strings::TALLY_VOTES, arrivals.to_vec()),
+            Subject::Replicas => (strings::TALLY_REPLICAS, arrivals.to_vec()),
+            Subject::Reachable => (strings::TALLY_REACHABLE, self.counted.iter().collect()),
+        };
+        let seat = |voter: NodeId| Vote {
+            label: voter.to_string(),
+            state: match subject {
+                Subject::Reachable => VoteState::Missing,
+                Subject::Votes if double_voters.contains(voter) => VoteState::No,
+                _ => VoteState::Yes,
+            },
+            tint: Tint::Epoch(self.server.current_term),
+        };
+        let mut configs = vec![self.server.config.outgoing, self.server.config.members];
+        configs.retain(|members| !members.is_empty());
+        let [noun, label] = [noun, strings::MAJORITY].map(|text| diagram.localize(text));
+        let is_hidden = diagram.options.is_question_open;
+        let mut widgets = diagram.widgets(self.id);
+        let used = widgets.text(caption, noun, font::CAPTION, ColorToken::InkSoft);
+        caption.take_left(used + 6.0);
+        for (index, members) in configs.iter().enumerate() {
+            let seated = voters.iter().copied().filter(|&voter| members.contains(voter));
+            let mut seats: Vec<Vote> = seated.map(seat).collect();
+            seats.resize(members.len() as usize, Vote::default());
+            let (rect, majority) = (row.column(index, configs.len(), 6.0), seats.len() / 2 + 1);
+            let width = widgets.tally(rect, &seats, if is_hidden { 0 } else { majority });
+            if configs.len() == 1 && !is_hidden {
+                let x = rect.x + width * majority as f64 / seats.len() as f64;
+                let center = Point::new(x, caption.center().y);
+                let bounds = Rect::from_center(center, 52.0, caption.height).moved_into(caption);
+                widgets.text(bounds, label, font::CAPTION.middle(), ColorToken::InkSoft);
+            }
+        }
+    }
+}
