@@ -12,7 +12,7 @@ use faultscope_testing::by_tier;
 use super::driver::{Page, lesson_link, lessons_of};
 
 /// An exercise that is solved by pausing the leader, `n1`, until another server is elected, and resuming it.
-const ELECTION_EXERCISE: &str = "raft:basic;r1;s1;clients=1;pstory_first-election_5";
+const ELECTION_EXERCISE: &str = "raft:basic;r1;s1;clients=1;commands=0;pstory_first-election_5";
 const LEADER: NodeId = NodeId::server(1);
 
 fn goal_status(page: &Page) -> &GoalStatus {
