@@ -31,7 +31,7 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "paxos:single;r1;s3;clients=1;think_us=30000-50000;@400000crash.n5;@900000restart.n5;t25",
-    opening: "paxos:single;r1;s1;clients=2;proposals=1",
+    opening: "paxos:single;r1;s3;clients=1;think_us=40000-60000",
     ..strings::LAB
 };
 

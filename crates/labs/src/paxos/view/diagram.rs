@@ -4,7 +4,6 @@
 //! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter, font,
@@ -20,19 +19,31 @@ use crate::paxos::strings;
 /// The number of slots, from the newest, that are searched for the end of a log.
 const MAX_SEARCHED_SLOTS: usize = 64;
 
-/// The responses that a proposer has received for one ballot.
+/// The responses that a proposer has received for one ballot, in order of arrival, so that none changes seats.
 #[derive(Clone)]
 pub(in crate::paxos) struct BallotResponses {
     /// The instance, or the newest log slot proposed.
     pub(in crate::paxos) instance: u64,
     pub(in crate::paxos) ballot: Ballot,
-    pub(in crate::paxos) promised: VecSet<NodeId>,
-    pub(in crate::paxos) accepted: VecSet<NodeId>,
+    pub(in crate::paxos) promised: Vec<NodeId>,
+    pub(in crate::paxos) accepted: Vec<NodeId>,
 }
 
 impl BallotResponses {
     pub(in crate::paxos) fn new(instance: u64, ballot: Ballot) -> Self {
-        Self { instance, ballot, promised: VecSet::new(), accepted: VecSet::new() }
+        Self { instance, ballot, promised: Vec::new(), accepted: Vec::new() }
+    }
+
+    pub(in crate::paxos) fn add_promise(&mut self, acceptor: NodeId) {
+        if !self.promised.contains(&acceptor) {
+            self.promised.push(acceptor);
+        }
+    }
+
+    pub(in crate::paxos) fn add_acceptance(&mut self, acceptor: NodeId) {
+        if !self.accepted.contains(&acceptor) {
+            self.accepted.push(acceptor);
+        }
     }
 }
 

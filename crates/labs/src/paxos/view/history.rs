@@ -54,25 +54,31 @@ impl PaxosHistory {
     }
 
     fn record_proposer(&mut self, id: NodeId, proposer: &Proposer, step: Step<'_>) {
-        if let (Some(&Message::Accepted { instance, ballot, .. }), Some(from)) = (step.delivered(), step.from)
-            && let Some(LatestBallot { progress, .. }) = self.attempts.get_mut(&id)
-            && (progress.instance, progress.ballot) == (instance, ballot)
-        {
-            progress.accepted.insert(from);
+        if let (Some(LatestBallot { progress, .. }), Some(from)) = (self.attempts.get_mut(&id), step.from) {
+            // The proposer stops counting at a majority, but a late response still takes its seat.
+            let shown = (progress.instance, progress.ballot);
+            match step.delivered() {
+                Some(&Message::Promise { instance, ballot, .. }) if (instance, ballot) == shown => {
+                    progress.add_promise(from);
+                }
+                Some(&Message::Accepted { instance, ballot, .. }) if (instance, ballot) == shown => {
+                    progress.add_acceptance(from);
+                }
+                _ => {}
+            }
         }
         let Some((&instance, open)) = proposer.attempts.iter().next_back() else { return };
-        let is_known = |known: &LatestBallot| {
-            (known.progress.instance, known.progress.ballot) == (instance, open.ballot)
-        };
-        if !self.attempts.get(&id).is_some_and(is_known) {
+        let known = self.attempts.remove(&id).map(|known| known.progress);
+        let known = known.filter(|known| (known.instance, known.ballot) == (instance, open.ballot));
+        let mut progress = known.unwrap_or_else(|| {
             self.focus(instance);
+            BallotResponses::new(instance, open.ballot)
+        });
+        open.promises.keys().for_each(|&acceptor| progress.add_promise(acceptor));
+        if let Some(value) = open.value {
+            let acceptors = open.tally.acceptors_for(Vote { ballot: open.ballot, value });
+            acceptors.for_each(|acceptor| progress.add_acceptance(acceptor));
         }
-        let vote = open.value.map(|value| Vote { ballot: open.ballot, value });
-        let progress = BallotResponses {
-            promised: open.promises.keys().copied().collect(),
-            accepted: vote.into_iter().flat_map(|vote| open.tally.acceptors_for(vote)).collect(),
-            ..BallotResponses::new(instance, open.ballot)
-        };
         self.attempts.insert(id, LatestBallot { progress, own: open.own, value: open.value });
     }
 

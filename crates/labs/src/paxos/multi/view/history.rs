@@ -33,12 +33,12 @@ impl History<MultiPaxosNode> for MultiPaxosHistory {
         }
         match (step.delivered(), step.from) {
             (Some(&Message::Promise { ballot, .. }), Some(from)) if ballot == progress.ballot => {
-                progress.promised.insert(from);
+                progress.add_promise(from);
             }
             (Some(&Message::Accepted { ballot, slot, .. }), Some(from))
                 if (ballot, slot) == (progress.ballot, progress.instance) =>
             {
-                progress.accepted.insert(from);
+                progress.add_acceptance(from);
             }
             _ => {}
         }
