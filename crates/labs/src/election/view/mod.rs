@@ -21,6 +21,7 @@ use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
 use faultscope_scene::{ColorToken, Rect};
 use faultscope_sim::{Action, Status};
+use serde_json::{Map, Value};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
 use self::common::own_tint;
@@ -38,6 +39,16 @@ impl LabView for ElectionModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Election> = fields::state;
     const EPOCH_LABEL: fn(u64) -> String = appearance::epoch_label;
+
+    /// Returns the numbers of messages sent in the latest election.
+    fn summary(&self, _: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
+        let counts = [
+            ("elections", history.elections),
+            ("oks", history.oks),
+            ("announcements", history.announcements),
+        ];
+        counts.into_iter().map(|(key, count)| (key.to_owned(), Value::from(count))).collect()
+    }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         if node.role() == PARTICIPANT { String::new() } else { strings::SERVER.get(lang).to_owned() }
