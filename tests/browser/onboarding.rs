@@ -120,8 +120,11 @@ fn first_question_fits_smallest_phone() {
 /// Follows the on-screen hints from a lesson's link to its end.
 fn first_time_visitor_completes_goal_on_phone() {
     let view = View { width: 360, height: 640, ..View::PHONE };
-    let mut page =
-        Page::open_with_script("#raft:basic;r1;s1;clients=1;commands=0;pstory_first-election_5", view, FIRST_VISIT_JS);
+    let mut page = Page::open_with_script(
+        "#raft:basic;r1;s1;clients=1;commands=0;pstory_first-election_5",
+        view,
+        FIRST_VISIT_JS,
+    );
     page.wait_for("document.querySelector('main.view-learn .hint')?.textContent.includes('freeze')");
     let toggle_pause = |page: &mut Page| {
         page.settle();

@@ -383,6 +383,9 @@ pub(crate) struct LessonArgs {
     /// Output format.
     #[arg(long, value_enum, default_value_t = LessonFormat::Text)]
     pub(crate) format: LessonFormat,
+    /// Try each exercise with its solution and with plausible wrong moves, and print the feedback.
+    #[arg(long, conflicts_with = "format")]
+    pub(crate) moves: bool,
     /// Include the answers and solutions in a handout.
     #[arg(long)]
     pub(crate) answers: bool,

@@ -4,17 +4,20 @@ use std::io::Write;
 use std::path::Path;
 
 use faultscope_framework::analysis::assumptions;
+use faultscope_framework::analysis::exercise_trials::Trials;
 use faultscope_framework::lab::cli_tool;
 use faultscope_framework::lab::i18n::{Lang, closest_match};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
+use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
 
 use crate::arguments::{LessonArgs, LessonFormat};
 use crate::error::{CliError, CliOutcome};
+use crate::exercise::print_trials;
 use crate::lesson_pacing;
 use crate::markdown::{self, BlockContent};
 use crate::run::{read_file, render_options};
@@ -56,6 +59,11 @@ pub(crate) fn execute(args: &LessonArgs, out: &mut dyn Write) -> Result<CliOutco
         }
         match embed {
             BlockContent::Run(spec) => writeln!(out, "#{spec}")?,
+            BlockContent::Lesson { name, source } if args.moves => {
+                if print_moves(name, source, args.lang.into(), out)? == CliOutcome::Failed {
+                    outcome = CliOutcome::Failed;
+                }
+            }
             BlockContent::Lesson { name, source } => {
                 if print_lesson(name, source, args.lang.into(), out)? == CliOutcome::Failed {
                     outcome = CliOutcome::Failed;
@@ -148,6 +156,29 @@ fn print_lesson(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Re
             return report_failure(name, &error, out);
         }
     }
+}
+
+/// Prints the feedback of each exercise in a lesson, unless one of the lesson's claims fails.
+fn print_moves(name: &str, source: &str, lang: Lang, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    let to_error = |error| input_error(name, &error);
+    let lesson = Lesson::parse(source).map_err(to_error)?;
+    let lab = catalogue::lab_of(&lesson.run).map_err(|error| to_error(lesson.run_error(error)))?;
+    if let Err(error) = Player::verify(lab, &lesson) {
+        return report_failure(name, &error, out);
+    }
+    let mut outcome = CliOutcome::Passed;
+    for number in (1..=lesson.steps.len()).filter(|number| lesson.steps[number - 1].goal.is_some()) {
+        let mut session =
+            Session::open(lab, &lesson.run).map_err(|error| to_error(lesson.run_error(error)))?;
+        let progress = LessonProgress::resume(source, number, &mut session).map_err(to_error)?;
+        writeln!(out, "{name}, step {number}: {}", progress.narration(lang).unwrap_or_default())?;
+        if let Some(trials) = Trials::new(&progress, &session)
+            && print_trials(name, &trials, lang, out)? == CliOutcome::Failed
+        {
+            outcome = CliOutcome::Failed;
+        }
+    }
+    Ok(outcome)
 }
 
 fn input_error(name: &str, error: &LessonError) -> CliError {

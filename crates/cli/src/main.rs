@@ -9,6 +9,7 @@ mod arguments;
 mod bench;
 mod check;
 mod error;
+mod exercise;
 mod experiment;
 mod explore;
 mod first_frames;

@@ -5,6 +5,7 @@ pub mod check;
 pub mod counterexample_lessons;
 
 pub mod ablation;
+pub mod exercise_trials;
 pub mod experiment;
 pub mod explain;
 pub mod explore;

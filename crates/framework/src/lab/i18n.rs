@@ -73,6 +73,11 @@ pub struct LocalizedString {
 }
 
 impl LocalizedString {
+    /// Creates a string by calling `text` for each language.
+    pub(crate) fn from_fn(text: &dyn Fn(Lang) -> String) -> Self {
+        Self { en: text(Lang::En), zh: text(Lang::Zh) }
+    }
+
     /// Returns the string in `lang`.
     pub fn get(&self, lang: Lang) -> &str {
         match lang {

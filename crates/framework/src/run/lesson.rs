@@ -92,6 +92,7 @@
 //! `pace cut` for `pace instant`.
 
 mod draft;
+mod exercise;
 mod goal_parser;
 mod model;
 mod numerals;
@@ -109,6 +110,8 @@ use crate::run::predicate::{ParsePredicateError, RenamedField};
 use crate::strings;
 
 pub use draft::{Caption, Draft};
+pub use exercise::{Button, ButtonGroup, Exercise};
+pub(crate) use goal_parser::MOVED;
 pub use model::{Choice, Goal, GoalStatus, Lesson, LessonStep, Miss, Offer, Question};
 pub use numerals::{UncheckedNumeral, unchecked_numerals};
 pub use player::Player;

@@ -9,7 +9,7 @@ use faultscope_sim::RunSpec;
 
 use crate::lab::Lab;
 use crate::lab::i18n::{Lang, LocalizedString};
-use crate::run::lesson::{Goal, GoalStatus, Lesson, LessonError, Player, Question};
+use crate::run::lesson::{Exercise, Goal, GoalStatus, Lesson, LessonError, Player, Question};
 use crate::run::playback::{CursorTransition, Pace};
 use crate::run::session::Session;
 
@@ -296,6 +296,11 @@ impl LessonProgress {
     /// Returns the current step's goal and its latest status.
     pub fn goal(&self) -> Option<(&Goal, &GoalStatus)> {
         self.player.goal().zip(self.goal_status.as_ref())
+    }
+
+    /// Prepares the current step's goal for attempts, if it has one. This simulates the stored solution.
+    pub fn exercise(&self, session: &Session) -> Option<Exercise> {
+        Exercise::new(&self.player, session)
     }
 
     /// Returns whether the diagram is hidden. It is hidden during the transition too, which contains the

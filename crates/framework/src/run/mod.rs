@@ -2,6 +2,7 @@
 //!
 //! This layer does no rendering and no catalogue lookup. The caller supplies the lab.
 
+pub mod attempt;
 pub mod comparison;
 pub mod focus;
 pub mod import;

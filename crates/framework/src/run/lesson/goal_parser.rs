@@ -15,7 +15,7 @@ use crate::lab::units::parse_duration_us;
 const DEFAULT_LIMIT_US: u64 = 10_000_000;
 
 /// The name that a `miss` binds to the node of the reader's last move.
-pub(super) const MOVED: &str = "MOVED";
+pub(crate) const MOVED: &str = "MOVED";
 
 const KEYWORDS: &[&str] =
     &["reach", "within", "allow", "offer", "progress", "miss", "hint", "solve", "explanation"];

@@ -405,7 +405,7 @@ impl Player {
         Ok(waypoints)
     }
 
-    fn bindings(&self) -> &[(String, NodeId)] {
+    pub(super) fn bindings(&self) -> &[(String, NodeId)] {
         self.checkpoints.last().map_or(&[], |checkpoint| &checkpoint.bindings)
     }
 
@@ -489,7 +489,7 @@ fn check_placeholders(
     Ok(())
 }
 
-fn execute_directive(
+pub(super) fn execute_directive(
     directive: &Directive,
     session: &mut Session,
     bindings: &mut Vec<(String, NodeId)>,

@@ -137,6 +137,13 @@ impl CursorTransition {
         self
     }
 
+    /// Jumps on to a later position once the movement has finished.
+    #[must_use]
+    pub(crate) const fn ending_at(mut self, end: CursorPosition) -> Self {
+        self.end = end;
+        self
+    }
+
     /// Returns the position at which the transition ends.
     pub const fn end(&self) -> CursorPosition {
         self.end

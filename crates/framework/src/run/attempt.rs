@@ -1,0 +1,219 @@
+//! A learner's attempt at an exercise: where playback stops after each move, and what the learner is told.
+//!
+//! After every move, the run is simulated ahead on a copy. Playback then runs to one of four stops: the goal, a
+//! moment at which the stored solution acts, the point at which the system has settled, or a miss. Virtual time
+//! passes only up to that stop, so the time limit cannot expire while the learner thinks.
+
+mod feedback;
+mod forecast;
+mod repairs;
+
+use std::rc::Rc;
+
+use faultscope_core::NodeId;
+use faultscope_sim::ScheduledAction;
+use feedback::Feedback;
+pub use feedback::Report;
+use forecast::{Forecast, Outcome, Plan};
+
+use crate::lab::i18n::Lang;
+use crate::run::lesson::{Exercise, GoalStatus};
+use crate::run::lesson_progress::LessonProgress;
+use crate::run::playback::{CursorTransition, Pace};
+use crate::run::session::Session;
+
+/// The state of an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AttemptState {
+    /// The learner has not moved yet.
+    Ready,
+    /// The effects of a move are playing.
+    Playing,
+    /// Playback is running towards the expiry of this node's timer with this name.
+    Waiting(NodeId, &'static str),
+    /// The learner has paused playback before its stop.
+    Paused,
+    /// Playback has stopped so that the learner can act.
+    Turn,
+    /// The effects have ended, and the learner has moves left.
+    Settled,
+    /// No allowed action is left that could reach the goal.
+    Missed,
+    /// The learner has reached the goal.
+    Solved,
+    /// The stored solution is playing or has been played.
+    SolutionShown,
+}
+
+impl AttemptState {
+    /// Returns whether playback is at rest and letting time pass would continue the attempt.
+    pub const fn can_wait(self) -> bool {
+        matches!(self, Self::Ready | Self::Paused | Self::Turn | Self::Settled)
+    }
+}
+
+/// The learner's progress in one exercise, across retries.
+///
+/// Call [`Attempt::follow`] whenever the run or its cursor has changed. While [`Attempt::is_planning`] holds, call
+/// [`Attempt::plan`] once per frame, and then play [`Attempt::transition`].
+pub struct Attempt {
+    exercise: Rc<Exercise>,
+    /// The moves on which the plan is based.
+    moves: Vec<ScheduledAction>,
+    /// The simulation that will replace the plan, while it is in progress.
+    forecast: Option<Box<Forecast>>,
+    plan: Plan,
+    /// The feedback from the moment at which the cursor reached the plan's stop.
+    feedback: Option<Feedback>,
+    is_solution_shown: bool,
+    hints_shown: usize,
+}
+
+impl Attempt {
+    /// Starts an attempt without any moves.
+    pub fn new(exercise: Rc<Exercise>) -> Self {
+        Self {
+            plan: Plan::new(exercise.start, Outcome::Ready),
+            exercise,
+            moves: Vec::new(),
+            forecast: None,
+            feedback: None,
+            is_solution_shown: false,
+            hints_shown: 0,
+        }
+    }
+
+    /// Returns the exercise being attempted.
+    pub const fn exercise(&self) -> &Rc<Exercise> {
+        &self.exercise
+    }
+
+    /// Forgets everything about the previous try except the hints shown.
+    pub fn restart(&mut self) {
+        *self = Self { hints_shown: self.hints_shown, ..Self::new(self.exercise.clone()) };
+    }
+
+    /// Brings the attempt up to date with the session. The lesson's goal status must be current.
+    pub fn follow(&mut self, lesson: &LessonProgress, session: &Session) {
+        let Some((_, status)) = lesson.goal() else { return };
+        let moves = self.exercise.moves(session);
+        let is_solved =
+            status.is_achieved() && self.plan.outcome == Outcome::Solved && self.feedback.is_some();
+        if is_solved && self.is_solution_shown == lesson.is_solution_shown() {
+            return;
+        }
+        if self.moves != moves || self.is_solution_shown != lesson.is_solution_shown() {
+            self.restart();
+            (self.moves, self.is_solution_shown) = (moves.to_vec(), lesson.is_solution_shown());
+            if !moves.is_empty() && !self.is_solution_shown {
+                self.forecast = Some(Forecast::new(&self.exercise, session, false));
+            }
+        }
+        if let Some(outcome) = decided_outcome(status) {
+            if self.plan.outcome != outcome {
+                self.feedback = None;
+            }
+            let position = session.cursor_position();
+            (self.plan, self.forecast) = (Plan::new(position, outcome), None);
+        }
+        if self.feedback.is_none() && self.forecast.is_none() && self.has_arrived(session) {
+            self.feedback = Some(self.describe(status, session));
+            if self.plan.outcome.is_miss() {
+                self.hints_shown = self.hints_shown.max(1);
+            }
+        }
+    }
+
+    fn describe(&self, status: &GoalStatus, session: &Session) -> Feedback {
+        match status.reached.filter(|step| status.is_achieved() && *step != session.step()) {
+            Some(step) => {
+                let mut reached = session.fork();
+                reached.seek_step(step);
+                Feedback::new(&self.exercise, self.plan.outcome, &reached)
+            }
+            None => Feedback::new(&self.exercise, self.plan.outcome, session),
+        }
+    }
+
+    fn has_arrived(&self, session: &Session) -> bool {
+        session.cursor_position() >= self.plan.stop
+    }
+
+    /// Lets time pass without a move. If the cursor is before the current stop, that stop remains.
+    pub fn wait(&mut self, session: &Session) {
+        if self.forecast.is_none() && self.has_arrived(session) {
+            (self.forecast, self.feedback) = (Some(Forecast::new(&self.exercise, session, true)), None);
+        }
+    }
+
+    /// Returns whether the next stop is still being computed.
+    pub const fn is_planning(&self) -> bool {
+        self.forecast.is_some()
+    }
+
+    /// Simulates about `max_steps` further steps to find the next stop. The session is not affected.
+    pub fn plan(&mut self, session: &Session, max_steps: u64) {
+        let Some(forecast) = &mut self.forecast else { return };
+        if let Some(plan) = forecast.advance(&self.exercise, session, max_steps) {
+            (self.plan, self.forecast, self.feedback) = (plan, None, None);
+        }
+    }
+
+    /// Returns the transition from the cursor to the next stop.
+    pub fn transition(&self, lesson: &LessonProgress, session: &Session) -> CursorTransition {
+        let from = session.cursor_position();
+        // The dashboard shows none of the messages by which playback is paced.
+        let pace = if lesson.is_diagram_hidden() { Pace::Quick } else { Pace::Normal };
+        CursorTransition::new(session, from, &[self.plan.last_shown.max(from)], pace)
+            .ending_at(self.plan.stop.max(from))
+    }
+
+    /// Returns the state at the cursor. `is_playing` says whether playback is running or about to run.
+    pub fn state(&self, session: &Session, is_playing: bool) -> AttemptState {
+        let has_feedback = self.feedback.is_some();
+        match self.plan.outcome {
+            _ if self.is_solution_shown => AttemptState::SolutionShown,
+            Outcome::Solved if has_feedback => AttemptState::Solved,
+            outcome if outcome.is_miss() && has_feedback => AttemptState::Missed,
+            _ if is_playing => self.awaited_timer(session).unwrap_or(AttemptState::Playing),
+            _ if !has_feedback || !self.has_arrived(session) => AttemptState::Paused,
+            Outcome::Ready => AttemptState::Ready,
+            Outcome::Turn => AttemptState::Turn,
+            _ => AttemptState::Settled,
+        }
+    }
+
+    /// Returns the timer that causes the next effect, if no foreground message is on its way.
+    fn awaited_timer(&self, session: &Session) -> Option<AttemptState> {
+        let mut timers =
+            self.plan.timers.iter().filter(|_| !self.is_planning() && !self.exercise.hides_diagram);
+        let timer = timers.find(|timer| (session.step() + 1..=self.plan.stop.step).contains(&timer.step))?;
+        let world = session.world();
+        let mut moving = world.messages_in_flight().filter(|message| !message.held && !message.waiting);
+        let is_idle =
+            moving.all(|message| session.variant().message_style(world, message, Lang::En).is_background);
+        is_idle.then_some(AttemptState::Waiting(timer.node, timer.name))
+    }
+
+    /// Returns the goal's hints that the learner has been shown.
+    pub fn hints(&self, lang: Lang) -> Vec<String> {
+        let shown = self.exercise.goal.hints.iter().take(self.hints_shown);
+        shown.map(|hint| self.exercise.player.interpolate(hint, lang)).collect()
+    }
+
+    /// Shows the next hint, if there is one.
+    pub const fn show_hint(&mut self) {
+        self.hints_shown += 1;
+    }
+}
+
+/// Returns the outcome if the run up to the cursor decides it, however the cursor got there.
+fn decided_outcome(status: &GoalStatus) -> Option<Outcome> {
+    if status.is_achieved() {
+        Some(Outcome::Solved)
+    } else if status.has_altered_start || status.is_over_budget() {
+        Some(Outcome::Invalid)
+    } else {
+        status.is_expired.then_some(Outcome::Expired)
+    }
+}

@@ -1,0 +1,259 @@
+//! Simulates ahead from a move, a slice at a time, to find where playback must stop and why.
+
+use faultscope_core::NodeId;
+use faultscope_sim::{Run, ScheduledAction, SimState, Step, World};
+
+use super::repairs::{CHUNK_STEPS, RepairSearch};
+use crate::run::lesson::{Exercise, MAX_UNTIL_STEPS, is_free_action};
+use crate::run::pacing::last_effect;
+use crate::run::predicate::{Predicate, PredicateMatcher};
+use crate::run::session::{CursorPosition, Session};
+
+/// The number of times that the learner can let time pass before the time limit expires, at most.
+const MAX_WAITS: u64 = 10;
+/// The number of expiries of one kind of timer that are named. Later ones are routine.
+const MAX_NAMED_EXPIRIES: usize = 2;
+
+/// The reason why playback stops.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    /// The exercise starts here.
+    Ready,
+    /// The stored solution acts at such a moment, or playing on would leave too little time.
+    Turn,
+    /// The effects have ended, and a further move may reach the goal.
+    Settled,
+    Solved,
+    /// Neither waiting nor any repair reaches the goal, and the budget is spent.
+    Missed,
+    /// The time limit has been reached.
+    Expired,
+    /// The run has an action that the exercise does not allow, as an edited link may.
+    Invalid,
+}
+
+impl Outcome {
+    pub(super) const fn is_miss(self) -> bool {
+        matches!(self, Self::Missed | Self::Expired | Self::Invalid)
+    }
+}
+
+/// The next stop of playback.
+pub(super) struct Plan {
+    pub(super) stop: CursorPosition,
+    /// The end of the animation. Only routine events follow it, and playback jumps over them.
+    pub(super) last_shown: CursorPosition,
+    pub(super) outcome: Outcome,
+    /// The timers whose expiry has an effect that is not routine, in order.
+    pub(super) timers: Vec<Expiry>,
+}
+
+impl Plan {
+    pub(super) const fn new(stop: CursorPosition, outcome: Outcome) -> Self {
+        Self { stop, last_shown: stop, outcome, timers: Vec::new() }
+    }
+}
+
+/// The expiry of a timer.
+pub(super) struct Expiry {
+    pub(super) step: u64,
+    pub(super) node: NodeId,
+    pub(super) name: &'static str,
+}
+
+/// The search for the next stop.
+pub(super) struct Forecast {
+    run: Run,
+    from: CursorPosition,
+    /// Whether the learner chose to let time pass, in which case the stop must be later than `from`.
+    has_waited: bool,
+    cues: Option<Cues>,
+    /// The last effect that is not routine.
+    settled: CursorPosition,
+    timers: Vec<Expiry>,
+    reached: Option<CursorPosition>,
+    /// The search that follows if only repairs remain, with the plans for its success and its failure.
+    search: Option<(RepairSearch, [Plan; 2])>,
+}
+
+/// The conditions that the solution waits for before its next move.
+struct Cues {
+    pending: Vec<Predicate>,
+    /// The position at which the latest of the others held.
+    position: CursorPosition,
+}
+
+impl Forecast {
+    pub(super) fn new(exercise: &Exercise, session: &Session, has_waited: bool) -> Box<Self> {
+        let (mut run, mut from) = (session.run().clone(), session.cursor_position());
+        run.rewind(from.step);
+        let moves = exercise.moves(session);
+        // A link may have moves after its cursor.
+        while !moves.is_empty() && run.has_pending_action() && run.play(exercise.deadline_us()) {
+            from = CursorPosition { step: run.len(), now_us: run.head().world.now_us() };
+        }
+        let mut cues = next_cues(exercise, moves, &run.head().world)
+            .map(|pending| Cues { pending: pending.to_vec(), position: from });
+        if let Some(cues) = &mut cues {
+            cues.skip_satisfied(session, run.head());
+        }
+        Box::new(Self {
+            run,
+            from,
+            has_waited,
+            cues,
+            settled: last_effect(session, exercise.deadline_us().saturating_sub(session.now_us())).max(from),
+            timers: Vec::new(),
+            reached: None,
+            search: None,
+        })
+    }
+
+    /// Simulates about `max_steps` steps. Returns the plan once it is known.
+    pub(super) fn advance(&mut self, exercise: &Exercise, session: &Session, max_steps: u64) -> Option<Plan> {
+        let mut plan = if let Some((search, _)) = &mut self.search {
+            let may_succeed = search.advance(exercise, session, max_steps)?;
+            let (_, [success, failure]) = self.search.take()?;
+            if may_succeed { success } else { failure }
+        } else {
+            let end_us = self.simulate(exercise, session, max_steps)?;
+            self.decide(exercise, session, end_us)?
+        };
+        plan.timers = std::mem::take(&mut self.timers);
+        Some(plan)
+    }
+
+    /// Simulates without further moves. Once that is finished, returns the virtual time up to which the run is
+    /// known, in microseconds.
+    fn simulate(&mut self, exercise: &Exercise, session: &Session, max_steps: u64) -> Option<u64> {
+        let mut goal = PredicateMatcher::new(&exercise.condition, session);
+        for _ in 0..max_steps.div_ceil(CHUNK_STEPS) {
+            let played = self.run.play_with_observer(exercise.deadline_us(), CHUNK_STEPS, |state, step| {
+                let here = CursorPosition { step: step.number, now_us: step.at_us };
+                if self.reached.is_none()
+                    && goal.holds(state, Some(step)).is_some()
+                    && !state.is_within_action()
+                {
+                    self.reached = Some(here);
+                }
+                if let Some(cues) = &mut self.cues {
+                    cues.observe(session, state, step);
+                }
+                if let Some((node, name)) = step.node.zip(step.timer)
+                    && !(step.sent.is_empty() && step.notes.is_empty())
+                    && self.timers.iter().filter(|timer| timer.name == name).count() < MAX_NAMED_EXPIRIES
+                {
+                    self.timers.push(Expiry { step: step.number, node, name });
+                }
+            });
+            if played < CHUNK_STEPS || self.reached.is_some() {
+                return Some(exercise.deadline_us());
+            }
+            // Grading gives up at the same point.
+            if self.run.len() >= exercise.start.step + MAX_UNTIL_STEPS {
+                return Some(self.run.head().world.now_us().saturating_sub(1));
+            }
+        }
+        None
+    }
+
+    /// Chooses the stop, or starts the search for repairs on which it depends.
+    fn decide(&mut self, exercise: &Exercise, session: &Session, end_us: u64) -> Option<Plan> {
+        if let Some(reached) = self.reached {
+            return Some(Plan::new(reached, Outcome::Solved));
+        }
+        if let Some(cues) = &mut self.cues {
+            cues.pass_time(self.run.len(), end_us);
+            if cues.pending.is_empty() && (cues.position != self.from || !self.has_waited) {
+                return Some(Plan::new(cues.position, Outcome::Turn));
+            }
+        }
+        let settled = self.settled;
+        let left_us = end_us.saturating_sub(self.from.now_us);
+        let solution_us = exercise.solution.moves_us + exercise.solution.effects_us;
+        // A learner with moves left needs time for them.
+        let latest_us = self.from.now_us + (left_us.saturating_sub(solution_us) / 2).max(left_us / 4);
+        let earliest_us =
+            self.from.now_us + u64::from(self.has_waited) * exercise.goal.within_us.div_ceil(MAX_WAITS);
+        let pause_us = settled.now_us.min(latest_us).max(earliest_us);
+        if self.has_waited && pause_us >= end_us {
+            return Some(Plan::new(self.position_at(end_us), Outcome::Expired));
+        }
+        let stop = if pause_us == settled.now_us { settled } else { self.position_at(pause_us) };
+        let pause = Plan::new(stop, if pause_us < settled.now_us { Outcome::Turn } else { Outcome::Settled });
+        let world = self.run.state_after(stop.step).world;
+        if exercise.has_budget(exercise.moves(session), &world) {
+            return Some(pause);
+        }
+        // A wrong move gets as long as the right one needs, so that the feedback describes its full result.
+        let judged = self.position_at((self.from.now_us + exercise.solution.effects_us).min(end_us));
+        let miss = Plan { last_shown: settled, ..Plan::new(stop.max(settled).max(judged), Outcome::Missed) };
+        let repairs = exercise.repairs(&world);
+        if repairs.is_empty() {
+            return Some(miss);
+        }
+        self.search = Some((RepairSearch::new(self.run.clone(), stop, end_us, repairs), [pause, miss]));
+        None
+    }
+
+    fn position_at(&self, now_us: u64) -> CursorPosition {
+        CursorPosition { step: self.run.steps_until(now_us).max(self.from.step), now_us }
+    }
+}
+
+/// Returns the cues of the solution's first move that the learner has yet to make and still can, if there is one.
+///
+/// Moves are matched by verb only, so that playback stops alike after a right move and a wrong one.
+fn next_cues<'a>(
+    exercise: &'a Exercise,
+    moves: &[ScheduledAction],
+    world: &World,
+) -> Option<&'a [Predicate]> {
+    let mut made: Vec<&str> = moves.iter().map(|scheduled| scheduled.action.verb()).collect();
+    let repairs = exercise.repairs(world);
+    let next = exercise.solution.moves.iter().find(|next| {
+        let verb = next.action.verb();
+        if let Some(index) = made.iter().position(|other| *other == verb) {
+            made.swap_remove(index);
+            return false;
+        }
+        if is_free_action(verb) && !exercise.goal.allows(verb) {
+            repairs.iter().any(|repair| repair.verb() == verb)
+        } else {
+            exercise.remaining(verb, moves, world) > 0
+        }
+    });
+    next.map(|next| &next.cues[..])
+}
+
+impl Cues {
+    /// Removes the leading cues that hold in `state`, which is the state at `position`.
+    fn skip_satisfied(&mut self, session: &Session, state: &SimState) {
+        while self.pending.first().is_some_and(|cue| match cue.time_us() {
+            Some(at_us) => at_us <= self.position.now_us,
+            None => cue.holds(session, state, None).is_some(),
+        }) {
+            self.pending.remove(0);
+        }
+    }
+
+    /// Removes the leading cues that wait for a time up to `now_us`, by which `steps` steps have been executed.
+    fn pass_time(&mut self, steps: u64, now_us: u64) {
+        while let Some(at_us) =
+            self.pending.first().and_then(Predicate::time_us).filter(|at_us| *at_us <= now_us)
+        {
+            self.position = CursorPosition { step: steps, now_us: at_us.max(self.position.now_us) };
+            self.pending.remove(0);
+        }
+    }
+
+    fn observe(&mut self, session: &Session, state: &SimState, step: &Step) {
+        self.pass_time(step.number - 1, step.at_us.saturating_sub(1));
+        let Some(cue) = self.pending.first().filter(|cue| cue.time_us().is_none()) else { return };
+        if !state.is_within_action() && cue.holds(session, state, Some(step)).is_some() {
+            self.position = CursorPosition { step: step.number, now_us: step.at_us };
+            self.pending.remove(0);
+            self.skip_satisfied(session, state);
+        }
+    }
+}

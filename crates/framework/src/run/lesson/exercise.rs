@@ -1,0 +1,360 @@
+//! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
+
+use faultscope_core::NodeId;
+use faultscope_sim::{Action, Node, ScheduledAction, Status, World};
+
+use super::goal_parser::{MOVED, targets};
+use super::is_free_action;
+use super::model::{Directive, DirectiveKind, Goal, Miss, Offer};
+use super::parser::parse_predicate;
+use super::player::{Player, execute_directive};
+use crate::lab::i18n::{Lang, LocalizedString, describe_action};
+use crate::run::predicate::Predicate;
+use crate::run::session::{CursorPosition, Session};
+
+/// The verbs of the actions that the menus of nodes and messages contain.
+const DIAGRAM_VERBS: [&str; 15] = [
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "cut",
+    "oneway",
+    "heal",
+    "wipe",
+    "fire",
+    "finish",
+    "drop",
+    "hold",
+    "release",
+    "deliver",
+    "duplicate",
+];
+
+/// The maximum number of buttons that are derived from one action of a solution.
+const MAX_DERIVED_BUTTONS: usize = 12;
+
+/// A lesson step's goal, with its names bound and its buttons resolved.
+pub struct Exercise {
+    pub(crate) player: Player,
+    pub(crate) goal: Goal,
+    pub(crate) condition: Predicate,
+    pub(crate) start: CursorPosition,
+    pub(crate) solution: Solution,
+    /// Whether the learner sees only the on-call console at first.
+    pub(crate) hides_diagram: bool,
+    /// The number of actions in the lesson's own run.
+    lesson_actions: usize,
+    groups: Vec<ButtonGroup>,
+}
+
+/// The stored solution, as it plays in the lesson's run.
+#[derive(Default)]
+pub(crate) struct Solution {
+    pub(crate) moves: Vec<SolutionMove>,
+    /// The virtual time from the start to the last move, in microseconds.
+    pub(crate) moves_us: u64,
+    /// The virtual time from the last move to the goal, in microseconds.
+    pub(crate) effects_us: u64,
+}
+
+/// One `solve do` line, with the `solve until` lines before it.
+pub(crate) struct SolutionMove {
+    /// The conditions to wait for, in order.
+    pub(crate) cues: Vec<Predicate>,
+    /// Whether the run advances while the solution waits for them.
+    pub(crate) is_delayed: bool,
+    pub(crate) action: Action,
+}
+
+/// Buttons that share a label. A single button is named by the label.
+pub struct ButtonGroup {
+    /// The buttons, in the lesson's order.
+    pub buttons: Vec<Button>,
+    /// Whether the group stands in for an `offer` that the solution needs and the lesson lacks.
+    pub is_derived: bool,
+    label: LocalizedString,
+}
+
+/// A move that is offered by name.
+pub struct Button {
+    /// The action that the button applies.
+    pub action: Action,
+    /// The node that the move concerns, and in whose menu it appears.
+    pub node: Option<NodeId>,
+    /// The ids of the nodes and zones that distinguish the button within its group.
+    targets: String,
+}
+
+impl Button {
+    /// Returns the names of the nodes that distinguish the button within its group. Empty for a single button.
+    pub fn name(&self, session: &Session, lang: Lang) -> String {
+        session.with_node_names(&self.targets, lang)
+    }
+}
+
+impl Exercise {
+    /// Prepares the goal of the player's step, if it has one. `session` may be anywhere in any branch.
+    pub(crate) fn new(player: &Player, session: &Session) -> Option<Self> {
+        let (goal, condition) = (player.goal()?.clone(), player.goal_condition()?);
+        let mut session = session.fork();
+        player.restore(&mut session).ok()?;
+        let groups = goal.offers.iter().map(|offer| ButtonGroup::offered(offer, player.bindings())).collect();
+        let mut exercise = Self {
+            player: player.clone(),
+            start: session.cursor_position(),
+            lesson_actions: session.run().actions().len(),
+            hides_diagram: player.step()?.hides_diagram,
+            solution: Solution::play(&goal, player, &mut session),
+            goal,
+            condition,
+            groups,
+        };
+        for SolutionMove { action, .. } in &exercise.solution.moves {
+            if exercise.button(action).is_none() && (exercise.hides_diagram || !is_on_diagram(action)) {
+                exercise.groups.push(ButtonGroup::derived(action, &session));
+            }
+        }
+        Some(exercise)
+    }
+
+    /// Returns the goal as the lesson states it.
+    pub const fn goal(&self) -> &Goal {
+        &self.goal
+    }
+
+    /// Returns the virtual time by which the goal must be reached, in microseconds.
+    pub const fn deadline_us(&self) -> u64 {
+        self.start.now_us.saturating_add(self.goal.within_us)
+    }
+
+    /// Returns the groups of buttons, whether or not they can be used now.
+    pub fn groups(&self) -> &[ButtonGroup] {
+        &self.groups
+    }
+
+    /// Returns the label of one of the exercise's groups.
+    pub fn label(&self, group: &ButtonGroup, lang: Lang) -> String {
+        self.player.interpolate(&group.label, lang)
+    }
+
+    /// Returns the first button that applies `action`, with its group.
+    pub(crate) fn button(&self, action: &Action) -> Option<(&ButtonGroup, &Button)> {
+        self.groups
+            .iter()
+            .find_map(|group| Some((group, group.buttons.iter().find(|button| button.action == *action)?)))
+    }
+
+    /// Returns the learner's moves in the session's branch, including those after the cursor.
+    pub fn moves<'a>(&self, session: &'a Session) -> &'a [ScheduledAction] {
+        session.run().actions().get(self.lesson_actions..).unwrap_or_default()
+    }
+
+    /// Returns how often the learner may still use `verb` after `moves`. A free repair gives `u32::MAX`.
+    pub(crate) fn remaining(&self, verb: &str, moves: &[ScheduledAction], world: &World) -> u32 {
+        let Some((_, allowed)) = self.goal.allowed.iter().find(|(allowed, _)| allowed == verb) else {
+            return if is_free_action(verb) { u32::MAX } else { 0 };
+        };
+        let used = moves.iter().filter(|scheduled| scheduled.action.verb() == verb);
+        allowed.saturating_sub(used.map(|scheduled| self.goal.cost(&scheduled.action, world.config())).sum())
+    }
+
+    /// Returns how often `verb` may be used at the cursor. A move there replaces the later ones, so they do not
+    /// count.
+    fn remaining_at_cursor(&self, verb: &str, session: &Session) -> u32 {
+        let is_open = session.step() >= self.start.step
+            && (self.start.now_us..=self.deadline_us()).contains(&session.now_us());
+        let moves = session.run().actions().get(self.lesson_actions..session.state().actions_applied());
+        if is_open { self.remaining(verb, moves.unwrap_or_default(), session.world()) } else { 0 }
+    }
+
+    /// Returns whether the budget has room, at the cursor, for an action with this verb.
+    pub fn can_afford(&self, verb: &str, session: &Session) -> bool {
+        self.remaining_at_cursor(verb, session) > 0
+    }
+
+    /// Returns whether the learner may apply `action` at the cursor: it is offered or on the diagram, fits the
+    /// budget and would have an effect.
+    pub fn permits(&self, action: &Action, session: &Session) -> bool {
+        self.remaining_at_cursor(action.verb(), session) >= self.goal.cost(action, session.run().config())
+            && (is_on_diagram(action) || self.button(action).is_some())
+            && applies(action, session.world())
+    }
+
+    /// Returns whether, after `moves`, the budget has room for a move that the learner has a control for.
+    pub(crate) fn has_budget(&self, moves: &[ScheduledAction], world: &World) -> bool {
+        let mut verbs = self.goal.allowed.iter().map(|(verb, _)| verb.as_str());
+        verbs.any(|verb| {
+            let has_control =
+                DIAGRAM_VERBS.contains(&verb) || self.buttons().any(|button| button.action.verb() == verb);
+            has_control && self.remaining(verb, moves, world) > 0
+        })
+    }
+
+    pub(crate) fn buttons(&self) -> impl Iterator<Item = &Button> {
+        self.groups.iter().flat_map(|group| &group.buttons)
+    }
+
+    /// Returns the free repairs that would have an effect in `world`.
+    pub(crate) fn repairs(&self, world: &World) -> Vec<Action> {
+        let mut repairs = vec![Action::Heal];
+        repairs.extend(world.messages_in_flight().map(|message| Action::Release(message.message_id())));
+        repairs.extend(world.nodes().flat_map(|node| [Action::Restart(node.id), Action::Resume(node.id)]));
+        repairs.retain(|action| applies(action, world) && !self.goal.allows(action.verb()));
+        repairs
+    }
+
+    /// Returns the first `miss` that applies at the cursor. `moved` binds the node of the last move, if it has one.
+    pub(crate) fn applicable_miss(&self, session: &Session, moved: &[(String, NodeId)]) -> Option<&Miss> {
+        let bindings = [self.player.bindings(), moved].concat();
+        self.goal.misses.iter().find(|miss| {
+            let can_fill = !moved.is_empty() || !miss.text.get(Lang::En).contains(MOVED);
+            can_fill && miss.condition.as_ref().is_none_or(|it| holds(&it.source, &bindings, session))
+        })
+    }
+
+    /// Returns the goal's first condition on a field of one node that is false at the cursor, as the field and
+    /// the requirement, such as `n1.term` and `>= 2`.
+    pub(crate) fn unmet_field(&self, session: &Session) -> Option<[String; 2]> {
+        self.goal.condition.split(" and ").find_map(|source| {
+            let (field, requirement) = source.split_once(' ')?;
+            let (node, _) = field.split_once('.')?;
+            let is_unmet = targets(node).count() == 1 && !holds(source, self.player.bindings(), session);
+            is_unmet.then(|| {
+                [field.trim_start_matches('$'), requirement.trim_start_matches("= ")].map(str::to_owned)
+            })
+        })
+    }
+}
+
+/// Returns whether the predicate with this source holds at the cursor.
+fn holds(source: &str, bindings: &[(String, NodeId)], session: &Session) -> bool {
+    parse_predicate(source, bindings).is_ok_and(|it| it.holds(session, session.state(), None).is_some())
+}
+
+impl Solution {
+    /// Plays the goal's solution from the start of the exercise. With a seed other than the lesson's it may fail,
+    /// and then only the moves before the failure are known.
+    fn play(goal: &Goal, player: &Player, session: &mut Session) -> Self {
+        let (mut solution, mut cues, mut bindings) =
+            (Self::default(), Vec::new(), player.bindings().to_vec());
+        let (start_us, mut previous) = (session.now_us(), session.cursor_position());
+        for directive in &goal.solution {
+            if directive.kind == DirectiveKind::Until {
+                cues.extend(directive.predicate(&bindings).ok());
+                // The move that follows is still offered, unless it needs a name that this line binds.
+                _ = execute_directive(directive, session, &mut bindings);
+                continue;
+            }
+            let is_delayed = session.cursor_position() != previous;
+            let Ok(action) = directive.action(&bindings) else { break };
+            if execute_directive(directive, session, &mut bindings).is_err() {
+                break;
+            }
+            solution.moves.push(SolutionMove { cues: std::mem::take(&mut cues), is_delayed, action });
+            previous = session.cursor_position();
+        }
+        let reach = Directive { line: goal.line, kind: DirectiveKind::Until, source: goal.condition.clone() };
+        if execute_directive(&reach, session, &mut bindings).is_ok() {
+            solution.effects_us = session.now_us().saturating_sub(previous.now_us);
+        }
+        solution.moves_us = previous.now_us.saturating_sub(start_us);
+        solution
+    }
+}
+
+impl ButtonGroup {
+    fn offered(offer: &Offer, bindings: &[(String, NodeId)]) -> Self {
+        let actions = offer.actions.iter().filter_map(|directive| directive.action(bindings).ok()).collect();
+        Self::new(offer.label.clone(), actions, false)
+    }
+
+    /// Offers `action` at every node like its own, so that the learner still has to choose.
+    fn derived(action: &Action, session: &Session) -> Self {
+        let (world, source) = (session.world(), action.to_string());
+        let mut actions = vec![action.clone()];
+        if let Some(own) = action.node().and_then(|id| world.node(id)) {
+            let is_alike =
+                |node: &&Node| (node.id.is_client(), node.role()) == (own.id.is_client(), own.role());
+            let others = world.nodes().filter(is_alike).filter(|node| node.id != own.id);
+            actions.clear();
+            let mut ids: Vec<NodeId> = others.map(|node| node.id).take(MAX_DERIVED_BUTTONS - 1).collect();
+            ids.insert(ids.partition_point(|id| *id < own.id), own.id);
+            let at_node = |id: &NodeId| source.replacen(&own.id.to_string(), &id.to_string(), 1);
+            actions.extend(ids.iter().filter_map(|id| Action::parse(&at_node(id)).ok()));
+        }
+        let label = LocalizedString::from_fn(&|lang| {
+            let text = match action {
+                Action::Command { tokens, .. } => {
+                    let (name, arguments) =
+                        tokens.split_first().map_or(("", &[][..]), |(it, rest)| (it, rest));
+                    let schema = session.variant().commands().iter().find(|schema| schema.name == name);
+                    format!(
+                        "{} {}",
+                        schema.map_or(name, |schema| schema.title.get(lang)),
+                        arguments.join(" ")
+                    )
+                }
+                _ => describe_action(action, lang),
+            };
+            session.with_node_names(text.trim_end(), lang)
+        });
+        Self::new(label, actions, true)
+    }
+
+    fn new(label: LocalizedString, actions: Vec<Action>, is_derived: bool) -> Self {
+        let sources: Vec<String> = actions.iter().map(ToString::to_string).collect();
+        let button = |(action, source): (Action, &String)| {
+            let is_shared = |index: usize, target: &str| {
+                sources.iter().all(|other| {
+                    targets(other).count() == targets(source).count()
+                        && targets(other).nth(index) == Some(target)
+                })
+            };
+            let own = targets(source).enumerate().filter(|(index, target)| !is_shared(*index, target));
+            let own: Vec<&str> = own.map(|(_, target)| target).collect();
+            let is_directed = action.node().is_none() && !matches!(action, Action::Partition { .. });
+            Button {
+                node: own.first().and_then(|target| target.parse().ok()).or_else(|| action.node()),
+                targets: own.join(if is_directed { " → " } else { ", " }),
+                action,
+            }
+        };
+        Self { buttons: actions.into_iter().zip(&sources).map(button).collect(), label, is_derived }
+    }
+}
+
+/// Returns whether a menu or a drawn line can produce the action.
+fn is_on_diagram(action: &Action) -> bool {
+    match action {
+        Action::Partition { from, to, one_way } => to.is_empty() && (!one_way || from.len() == 1),
+        Action::Zone { .. } | Action::HealPartition(_) => false,
+        _ => DIAGRAM_VERBS.contains(&action.verb()),
+    }
+}
+
+/// Returns whether the action would have an effect in `world`.
+fn applies(action: &Action, world: &World) -> bool {
+    let status = |id: &NodeId| world.node(*id).map_or(Status::Absent, |node| node.status);
+    match action {
+        Action::Crash { node, .. } | Action::Command { node, .. } => {
+            matches!(status(node), Status::Up | Status::Paused)
+        }
+        Action::Restart(node) => status(node) == Status::Down,
+        Action::Pause(node) | Action::Fire { node, .. } => status(node) == Status::Up,
+        Action::Resume(node) => status(node) == Status::Paused,
+        Action::Heal | Action::HealPartition(_) => !world.partitions().is_empty(),
+        Action::Release(id)
+        | Action::Drop(id)
+        | Action::Hold(id)
+        | Action::Deliver(id)
+        | Action::Duplicate(id) => {
+            let mut messages = world.messages_in_flight();
+            messages.any(|it| it.message_id() == *id && (it.held || !matches!(action, Action::Release(_))))
+        }
+        Action::Zone { zone, node_action } => {
+            world.nodes_in_zone(*zone).any(|node| applies(&node_action.for_node(node.id), world))
+        }
+        _ => true,
+    }
+}
