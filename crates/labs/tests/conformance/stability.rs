@@ -60,7 +60,7 @@ fn outlines(session: &Session, scene: &Scene) -> BTreeMap<HitTarget, Vec<Rect>> 
 fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for size in SIZES {
-        let mut previous = (u64::MAX, 0, BTreeMap::new());
+        let mut previous = (u64::MAX, 0, BTreeMap::<HitTarget, Vec<Rect>>::new());
         for_each_frame(lab, size, &mut |session, scene| {
             let current = (session.now_us(), session.world().nodes().count(), outlines(session, scene));
             let is_comparable = previous.0 < current.0 && previous.1 == current.1;

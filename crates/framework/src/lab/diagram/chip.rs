@@ -199,6 +199,7 @@ impl WidgetPainter<'_> {
                 None => {
                     let style = Style::fill(ColorToken::Sunk).faded(0.6);
                     self.part(index as u32, 0, MarkRole::Cell).pen().rect(slot, 3.0, style);
+                    self.reserve(slot);
                 }
             }
         }

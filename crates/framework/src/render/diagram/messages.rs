@@ -57,7 +57,8 @@ pub(super) fn draw(
                 (progress - (6.0 + 12.0 * ahead as f64) / route.span().max(1.0)).max(progress.min(0.3));
         }
         let has_track = !style.is_background && foreground <= MAX_TRAILS && !message.waiting;
-        let flight = has_track.then(|| Flight::plan(diagram, &obstacles, route, style)).flatten();
+        let flight =
+            has_track.then(|| Flight::plan(diagram.scene.viewport(), &obstacles, route, style)).flatten();
         let is_stopped = message.outcome == DeliveryOutcome::Partitioned;
         let progress = flight.as_ref().map_or(progress, |flight| flight.progress(progress, is_stopped));
         let flight = flight.filter(|_| pills.len() < MAX_PILLS);

@@ -88,6 +88,8 @@ impl Motion {
         if change == Change::Step {
             entrances::start_in_place(&mut self.tracks, &old, &mut pairing);
         }
+        let arriving = self.tracks.iter().filter(|track| track.part == 0 && track.is_traveling());
+        let destinations: Vec<Rect> = arriving.map(|track| track.mark.bounds()).collect();
         // A leaving mark is painted directly above the mark that preceded it.
         let (mut leaving, mut order) = (Vec::new(), 0);
         for (index, mut track) in old.into_iter().enumerate() {
@@ -95,6 +97,8 @@ impl Motion {
                 order = self.tracks[successor].order + 1;
                 self.tracks[successor].continue_from(track, change);
             } else if track.is_leaving() || change == Change::Step && !pairing.is_replaced[index] {
+                track.lingers |= !track.is_leaving()
+                    && destinations.iter().any(|body| body.intersects(track.mark.bounds()));
                 track.leave(order);
                 leaving.push(track);
             }

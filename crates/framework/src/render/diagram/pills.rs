@@ -1,7 +1,7 @@
 //! Chooses the form in which a message is drawn, and paints it as a pill or as a bare payload.
 //!
-//! A message takes the most detailed form that covers nothing. So that it does not flicker or jump, all its forms
-//! follow one track, and none is used for only a short stretch between two labels.
+//! So that a message does not flicker, one form is chosen for its whole flight, and it travels over the longest part
+//! of its route on which that form covers no label.
 
 use faultscope_scene::{ColorToken, Identity, MarkRole, Pen, Point, Rect, Style};
 
@@ -11,8 +11,10 @@ use crate::lab::diagram::{Chip, Diagram, MessageStyle, font};
 const PILL_HEIGHT: f64 = 22.0;
 /// The number of intervals in which a route is sampled.
 const SAMPLES: usize = 20;
-/// The smallest number of consecutive samples for which a form is worth using.
-const MIN_CLEAR_SAMPLES: usize = 5;
+/// The share of the way between two nodes that must be clear for a form to be used at all.
+const MIN_CLEAR_SHARE: f64 = 0.3;
+/// The share that must be clear for a form to be preferred to less detailed ones.
+const AMPLE_CLEAR_SHARE: f64 = 0.5;
 
 /// A label, a payload or both.
 #[derive(Clone, Copy)]
@@ -22,12 +24,14 @@ pub(super) struct Pill<'a> {
 }
 
 /// The flight of one message past the labels of a diagram.
-pub(super) struct Flight<'a> {
+pub(super) struct Flight {
     route: Route,
     view: Rect,
-    /// The texts and chips that are at rest.
-    obstacles: &'a [Rect],
+    /// The index of the form among [`Pill::forms`].
+    form: usize,
     /// The fractions of the route between which the message is clear of both nodes.
+    between: (f64, f64),
+    /// The part of that on which it is also clear of labels.
     track: (f64, f64),
 }
 
@@ -74,60 +78,99 @@ pub(super) fn body_style(color: ColorToken, is_reply: bool) -> Style {
     if is_reply { Style::fill(ColorToken::Sheet).with_stroke(color, 1.5) } else { Style::fill(color) }
 }
 
-impl<'a> Flight<'a> {
-    /// Lays out the track of the most detailed form that is ever usable. Returns `None` if there is no such form.
-    pub(super) fn plan(
-        diagram: &Diagram<'_>,
-        obstacles: &'a [Rect],
-        route: Route,
-        style: &MessageStyle,
-    ) -> Option<Self> {
-        let whole =
-            Self { route, view: diagram.scene.viewport().inset(4.0, 4.0), obstacles, track: (0.0, 1.0) };
-        Pill::forms(style).find_map(|(_, width)| {
-            let is_between = |progress: &f64| {
-                !route.ends.iter().any(|end| end.inflated(-4.0).intersects(whole.bounds(*progress, width)))
-            };
-            let mut between = (0..=SAMPLES).map(|sample| sample as f64 / SAMPLES as f64).filter(is_between);
-            let first = between.next()?;
-            let flight = Self { track: (first, between.next_back().unwrap_or(first)), ..whole };
-            let mut middles = (0..=SAMPLES).step_by(MIN_CLEAR_SAMPLES);
-            middles.any(|sample| flight.stays_clear(sample, width)).then_some(flight)
-        })
+impl Flight {
+    /// Chooses the most detailed form that is clear of `obstacles` for much of the way, and its track. Returns `None`
+    /// if there is no such form.
+    pub(super) fn plan(view: Rect, obstacles: &[Rect], route: Route, style: &MessageStyle) -> Option<Self> {
+        let fraction = |sample: usize| sample as f64 / SAMPLES as f64;
+        let mut best: Option<(f64, Self)> = None;
+        for (form, (_, width)) in Pill::forms(style).enumerate() {
+            let bounds = |sample| bounds_at(&route, fraction(sample), width, view);
+            let is_between =
+                |sample: &usize| !route.ends.iter().any(|end| end.inflated(-4.0).intersects(bounds(*sample)));
+            let mut between = (0..=SAMPLES).filter(is_between);
+            let Some(first) = between.next() else { continue };
+            let last = between.next_back().unwrap_or(first);
+            let (mut start, mut longest) = (first, (first, first));
+            for sample in first..last.max(first + 1) {
+                let swept = bounds(sample).union(bounds((sample + 1).min(last)));
+                if obstacles.iter().any(|obstacle| obstacle.intersects(swept)) {
+                    start = sample + 1;
+                } else if sample + 1 - start > longest.1 - longest.0 {
+                    longest = (start, sample + 1);
+                }
+            }
+            let share = (longest.1 - longest.0) as f64 / (last - first).max(1) as f64;
+            if share >= MIN_CLEAR_SHARE && best.as_ref().is_none_or(|(best_share, _)| share > *best_share) {
+                let track = (fraction(longest.0), fraction(longest.1.min(last)));
+                best = Some((
+                    share,
+                    Self { route, view, form, between: (fraction(first), fraction(last)), track },
+                ));
+            }
+            if share >= AMPLE_CLEAR_SHARE {
+                break;
+            }
+        }
+        best.map(|(_, flight)| flight)
     }
 
     /// Returns the fraction of the route at which the message is drawn after that fraction of its flight. A message
     /// that `is_stopped` by a partition keeps its pace, so that it ends there.
     pub(super) fn progress(&self, elapsed: f64, is_stopped: bool) -> f64 {
         let (first, last) = self.track;
-        if is_stopped { elapsed.clamp(first, last) } else { first + elapsed * (last - first) }
+        if is_stopped {
+            elapsed.clamp(self.between.0, self.between.1)
+        } else {
+            first + elapsed * (last - first)
+        }
     }
 
-    /// Returns the most detailed form that can be drawn at a fraction of the route, and its bounds.
+    /// Returns the form to draw at a fraction of the route, and its bounds. It is a less detailed one than planned
+    /// while another message is in the way.
     pub(super) fn form_at<'s>(
         &self,
         diagram: &Diagram<'_>,
         style: &'s MessageStyle,
         progress: f64,
     ) -> Option<(Pill<'s>, Rect)> {
-        let (first, last) = self.track;
-        let sample = ((progress - first) / (last - first).max(1e-9) * SAMPLES as f64).round() as usize;
-        let mut forms = Pill::forms(style).map(|(form, width)| (form, self.bounds(progress, width)));
-        forms.find(|(_, bounds)| diagram.is_uncovered(*bounds) && self.stays_clear(sample, bounds.width))
+        let place = |(form, width)| (form, bounds_at(&self.route, progress, width, self.view));
+        Pill::forms(style).skip(self.form).map(place).find(|(_, bounds)| diagram.is_uncovered(*bounds))
     }
+}
 
-    fn bounds(&self, progress: f64, width: f64) -> Rect {
-        Rect::from_center(self.route.at(progress), width, PILL_HEIGHT).moved_into(self.view)
-    }
+fn bounds_at(route: &Route, progress: f64, width: f64, view: Rect) -> Rect {
+    Rect::from_center(route.at(progress), width, PILL_HEIGHT).moved_into(view.inset(4.0, 4.0))
+}
 
-    /// Returns whether a sample of the track is within a long enough stretch on which a form covers no obstacle.
-    fn stays_clear(&self, sample: usize, width: f64) -> bool {
-        let is_clear = |sample: &usize| {
-            let bounds = self.bounds(self.progress(*sample as f64 / SAMPLES as f64, false), width);
-            !self.obstacles.iter().any(|obstacle| obstacle.intersects(bounds))
+#[cfg(test)]
+mod tests {
+    use faultscope_core::NodeId;
+
+    use super::*;
+    use crate::lab::diagram::{NodePlacement, Tint};
+
+    #[test]
+    fn message_keeps_one_form_and_stays_clear_of_labels() {
+        let disc = |y| NodePlacement {
+            id: NodeId::server(1),
+            bounds: Rect::from_center(Point::new(200.0, y), 40.0, 40.0),
+            is_round: true,
+            has_roof: false,
         };
-        let ahead = (sample..=SAMPLES).take(MIN_CLEAR_SAMPLES).take_while(is_clear).count();
-        let missing = MIN_CLEAR_SAMPLES - ahead;
-        ahead > 0 && (0..sample).rev().take(missing).take_while(is_clear).count() == missing
+        let (view, route) =
+            (Rect::new(0.0, 0.0, 400.0, 400.0), Route::straight_between(disc(30.0), disc(370.0)));
+        let style = MessageStyle::labeled("Transfer").with_payload(Chip::new("owl", Tint::Ok));
+        let label = |y| Rect::new(225.0, y, 40.0, 14.0);
+        for (obstacles, form) in [(vec![label(300.0)], 0), (vec![label(130.0), label(230.0)], 1)] {
+            let flight = Flight::plan(view, &obstacles, route, &style).unwrap();
+            assert_eq!(flight.form, form);
+            let (_, width) = Pill::forms(&style).nth(form).unwrap();
+            for percent in 0..=100 {
+                let bounds =
+                    bounds_at(&route, flight.progress(f64::from(percent) / 100.0, false), width, view);
+                assert!(!obstacles.iter().any(|obstacle| obstacle.intersects(bounds)), "{percent}%");
+            }
+        }
     }
 }

@@ -37,6 +37,12 @@ impl Route {
         Some(Self { points, is_straight, ends })
     }
 
+    /// Returns the straight route between two discs.
+    #[cfg(test)]
+    pub(super) fn straight_between(one: NodePlacement, other: NodePlacement) -> Self {
+        Self { points: straight(one, other), is_straight: true, ends: [one.bounds, other.bounds] }
+    }
+
     /// Returns the point at a fraction of the route.
     pub(super) fn at(&self, progress: f64) -> Point {
         blossom(self.points, [progress; 3])

@@ -38,17 +38,12 @@ impl MessagePart {
 
 /// Returns the figures among `tracks`. A figure is the body of one chip, vote or the like, and the marks on it.
 fn figures(tracks: &[Track]) -> Vec<Range<usize>> {
-    let is_same = |one: &Track, next: &Track| {
-        (one.mark.identity, one.mark.hit_target) == (next.mark.identity, next.mark.hit_target)
-            && one.mark.identity.role != MarkRole::Plain
-            && !matches!(next.mark.shape, Shape::Rect { .. })
-    };
     let mut end = 0;
     let range = |marks: &[Track]| {
         end += marks.len();
         end - marks.len()..end
     };
-    tracks.chunk_by(is_same).map(range).collect()
+    tracks.chunk_by(|_, next| next.part > 0).map(range).collect()
 }
 
 /// Starts a figure from the middle of `from`, at `scale` times its size.

@@ -53,7 +53,9 @@ impl Pairing {
                 point_key(geometry(&track.mark.shape).1),
             )))
         });
-        pairing.add(old, new, &|track| (track.mark.identity.name != 0).then(|| digest(track.mark.identity)));
+        pairing.add(old, new, &|track| {
+            (track.mark.identity.name != 0).then(|| digest((track.mark.identity, track.part)))
+        });
         pairing
     }
 

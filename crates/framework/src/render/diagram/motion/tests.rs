@@ -119,6 +119,18 @@ fn vote_flies_from_its_message_into_its_seat() {
 }
 
 #[test]
+fn vote_keeps_its_shape_when_it_changes_seats() {
+    let tally = |labels: &[&str]| {
+        let vote = |label: &&str| Vote { label: (*label).to_owned(), state: VoteState::Yes, tint: Tint::Ok };
+        let votes: Vec<Vote> = labels.iter().map(vote).collect();
+        frame(&|widgets| _ = widgets.tally(Rect::new(0.0, 0.0, 200.0, 22.0), &votes, 0))
+    };
+    let picture = picture(&tally(&["B"]), &tally(&["A", "B"]), HALF_US);
+    let badges = picture.marks().filter(|mark| matches!(mark.shape, Shape::Circle { radius: 4.5, .. }));
+    assert_eq!((badges.count(), places(&picture, "B")), (1, vec![24.0]));
+}
+
+#[test]
 fn copy_of_a_datum_travels_from_the_original() {
     let copies = |places: &[f64]| {
         let chip = Chip::new("owl", Tint::Ok).with_datum(3);

@@ -1,7 +1,7 @@
 //! One mark of a true frame, and how far it is from having reached its place, colours and opacity.
 
 use faultscope_core::collections::VecMap;
-use faultscope_scene::{HitTarget, Layer, Mark, MarkRole, Point, Scene, Segment, Shape, Style};
+use faultscope_scene::{HitTarget, Identity, Layer, Mark, MarkRole, Point, Scene, Segment, Shape, Style};
 
 use super::is_exact;
 
@@ -38,6 +38,8 @@ pub(super) struct Track {
     pub(super) order: usize,
     /// The reference point of the mark, relative to the centre of its node if it has one.
     pub(super) place: Point,
+    /// The position of the mark within its figure: 0 for the body of a chip or vote, and more for the marks on it.
+    pub(super) part: u8,
     /// The shape from which the mark is moving, and its progress.
     origin: Option<(Shape, Approach, f64)>,
     /// The style from which the mark is changing, and its progress.
@@ -46,6 +48,8 @@ pub(super) struct Track {
     entered: f64,
     /// The progress of fading out, once the mark is no longer in the true frame.
     left: Option<f64>,
+    /// Whether a leaving mark stays until whatever replaces it has nearly arrived.
+    pub(super) lingers: bool,
     /// Whether the mark moved when only time last passed.
     follows_time: bool,
 }
@@ -93,7 +97,13 @@ impl Track {
                 centers.entry(node).or_insert_with(|| mark.bounds().center());
             }
         }
+        let mut previous = (Identity::default(), HitTarget::None, 0_u8);
         let at_rest = |(order, mark): (usize, &Mark)| {
+            let continues_figure = (mark.identity, mark.hit_target) == (previous.0, previous.1)
+                && mark.identity.role != MarkRole::Plain
+                && !matches!(mark.shape, Shape::Rect { .. });
+            let part = if continues_figure { previous.2.saturating_add(1) } else { 0 };
+            previous = (mark.identity, mark.hit_target, part);
             let center = match mark.hit_target {
                 HitTarget::Node(node) => centers.get(&node).copied().unwrap_or_default(),
                 _ => Point::default(),
@@ -102,10 +112,12 @@ impl Track {
                 mark: mark.clone(),
                 order,
                 place: geometry(&mark.shape).0 - center,
+                part,
                 origin: None,
                 old_style: None,
                 entered: 1.0,
                 left: None,
+                lingers: false,
                 follows_time: false,
             }
         };
@@ -203,13 +215,16 @@ impl Track {
         let mut mark = Mark { shape: self.shape(), layer, ..self.mark };
         let opacity = match (self.left, mark.identity.role, &mut mark.shape) {
             (None, ..) => self.entered,
-            (Some(progress), MarkRole::Plain, _) => 1.0 - (2.0 * progress).min(1.0),
             (Some(progress), MarkRole::Extent, Shape::Rect { rect, .. }) => {
                 rect.width *= 1.0 - smoothstep(progress);
                 1.0
             }
-            // A datum, seat or arc stays until whatever replaces it has nearly arrived.
-            (Some(progress), ..) => 1.0 - progress * progress * progress,
+            (Some(progress), role, _)
+                if self.lingers || matches!(role, MarkRole::Extent | MarkRole::Coin) =>
+            {
+                1.0 - progress * progress * progress
+            }
+            (Some(progress), ..) => 1.0 - (2.0 * progress).min(1.0),
         };
         if let (Some(progress), MarkRole::Coin) = (self.left, mark.identity.role) {
             mark.transform(1.0, Point::new(0.0, -COIN_RISE * smoothstep(progress)));
