@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
+use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
 use faultscope_testing::by_tier;
@@ -14,6 +16,7 @@ use super::{qualified_name, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(nodes_and_partitions_stay_in_place),
+    per_lab!(nodes_and_partitions_stay_in_place_during_lessons),
     per_lab!(dots_never_cover_message_labels),
     per_lab!(movements_end_in_the_true_frame),
 ];
@@ -36,7 +39,7 @@ fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dy
         let has_client = open(base.clone()).run().config().nodes.iter().any(|node| node.id.is_client());
         let mut session =
             open(format!("{base};{}", FAULTS.replace("_c1", if has_client { "_c1" } else { "" })));
-        for now_us in (1_000..UNTIL_US).step_by(by_tier(23_000, 7_000, 3_000)) {
+        for now_us in (1_000..UNTIL_US).step_by(by_tier(43_000, 23_000, 3_000)) {
             session.advance(now_us, 100_000);
             let options = RenderOptions { width, height, now_us, ..RenderOptions::default() };
             check(&session, &render(&session, &options));
@@ -44,36 +47,76 @@ fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dy
     }
 }
 
-/// Returns the outline of every node and partition.
-fn outlines(session: &Session, scene: &Scene) -> BTreeMap<HitTarget, Vec<Rect>> {
-    let mut outlines: BTreeMap<HitTarget, Vec<Rect>> = BTreeMap::new();
-    for target in session.world().nodes().map(|node| HitTarget::Node(node.id.code())) {
-        outlines.entry(target).or_default().extend(scene.body_of(target));
-    }
-    for mark in scene.layer(Layer::Partitions) {
-        outlines.entry(mark.hit_target).or_default().push(mark.bounds());
-    }
-    outlines
+/// The outlines of the nodes and partitions in the latest frame.
+#[derive(Default)]
+struct Places {
+    now_us: u64,
+    nodes: usize,
+    outlines: BTreeMap<HitTarget, Vec<Rect>>,
 }
 
-/// Only a node that is added to the run may displace others.
+impl Places {
+    /// Takes the next frame and describes what has moved. A node that is added to the run may displace others.
+    fn update(&mut self, session: &Session, scene: &Scene) -> Vec<(HitTarget, String)> {
+        let mut outlines: BTreeMap<HitTarget, Vec<Rect>> = BTreeMap::new();
+        for target in session.world().nodes().map(|node| HitTarget::Node(node.id.code())) {
+            // A node's height may show a value, so only its base has to stay.
+            let base = |body: Rect| Rect { y: body.bottom().round(), height: 0.0, ..body };
+            outlines.entry(target).or_default().extend(scene.body_of(target).map(base));
+        }
+        for mark in scene.layer(Layer::Partitions) {
+            outlines.entry(mark.hit_target).or_default().push(mark.bounds());
+        }
+        let current = Self { now_us: session.now_us(), nodes: session.world().nodes().count(), outlines };
+        let before = std::mem::replace(self, current);
+        let is_comparable = before.now_us <= self.now_us && before.nodes == self.nodes;
+        let describe = |(target, to): (&HitTarget, &Vec<Rect>)| {
+            let from = before.outlines.get(target).filter(|from| is_comparable && *from != to)?;
+            Some((*target, format!("{from:.0?} to {to:.0?} in {}", session.spec_at_cursor())))
+        };
+        self.outlines.iter().filter_map(describe).collect()
+    }
+}
+
 fn nodes_and_partitions_stay_in_place(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
     for size in SIZES {
-        let mut previous = (u64::MAX, 0, BTreeMap::<HitTarget, Vec<Rect>>::new());
+        let mut places = Places::default();
         for_each_frame(lab, size, &mut |session, scene| {
-            let current = (session.now_us(), session.world().nodes().count(), outlines(session, scene));
-            let is_comparable = previous.0 < current.0 && previous.1 == current.1;
-            for (target, outline) in current.2.iter().filter(|_| is_comparable) {
-                if let Some(before) = previous.2.get(target).filter(|before| *before != outline) {
-                    problems.entry(format!("{target} at {size:?}")).or_insert_with(|| {
-                        let (from, to) = (before.first(), outline.first());
-                        format!("{from:.0?} to {to:.0?} in {}", session.spec_at_cursor())
-                    });
+            for (target, change) in places.update(session, scene) {
+                problems.entry(format!("{target} at {size:?}")).or_insert(change);
+            }
+        });
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}
+
+/// In a lesson, a command may also move the node that receives it, as when a server joins a ring.
+fn nodes_and_partitions_stay_in_place_during_lessons(lab: &'static Lab) {
+    let mut problems = BTreeMap::new();
+    for source in lab.lessons.iter().take(by_tier(1, usize::MAX, usize::MAX)) {
+        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
+        let (mut session, mut player) = Player::new(lab, &lesson).expect("the lesson should start");
+        while player.next(&mut session).expect("the step should play") {}
+        let (spec, first, last) = (session.spec().to_string(), session.boot_steps(), session.step());
+        let is_commanded = |target: HitTarget| match target {
+            HitTarget::Node(code) => {
+                NodeId::from_code(code).is_some_and(|id| spec.contains(&format!("do.{id}.")))
+            }
+            _ => false,
+        };
+        for (width, height) in SIZES {
+            let mut places = Places::default();
+            for step in (first..=last).step_by(last as usize / by_tier(10, 20, 200) + 1) {
+                session.seek_step(step);
+                let options =
+                    RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
+                let moves = places.update(&session, &render(&session, &options));
+                for (target, change) in moves.into_iter().filter(|(target, _)| !is_commanded(*target)) {
+                    problems.entry(format!("{}: {target} at width {width}", lesson.id)).or_insert(change);
                 }
             }
-            previous = current;
-        });
+        }
     }
     assert!(problems.is_empty(), "{problems:#?}");
 }

@@ -11,6 +11,8 @@ use crate::strings;
 
 /// The largest number of blocked links that get a bar each.
 const MAX_BARS: usize = 12;
+/// The distance by which a line extends beyond the outermost nodes, in pixels.
+const LINE_OVERHANG: f64 = 14.0;
 
 /// A partition and the shape that represents it.
 pub(super) struct PartitionShape {
@@ -165,8 +167,13 @@ fn separating_line(
     best.1
 }
 
+/// Draws a line across the part of the diagram that holds the nodes, which keeps it out of tables and side panels.
 fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, normal: Point, offset: f64) {
-    let area = diagram.area();
+    let bodies = diagram.placements.iter().map(|placement| placement.bounds);
+    let used = bodies.chain(diagram.panels.iter().map(|(panel, _)| *panel)).reduce(Rect::union);
+    let area = used
+        .and_then(|used| used.inflated(LINE_OVERHANG).intersection(diagram.area()))
+        .unwrap_or(diagram.area());
     let origin = area.center() + normal * (offset - dot(area.center(), normal));
     let direction = normal.perpendicular();
     let (mut first, mut last) = (f64::NEG_INFINITY, f64::INFINITY);

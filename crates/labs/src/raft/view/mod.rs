@@ -222,6 +222,7 @@ impl FrameInputs<'_> {
                 style.status = score.unwrap_or_default();
             }
             diagram.node(node.id, disc, &style);
+            diagram.panel(node.id, slot.label);
             match tally.filter(|_| leader(node).is_none()) {
                 Some(tally) => {
                     let row = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
