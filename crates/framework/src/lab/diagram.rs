@@ -21,6 +21,7 @@ mod text;
 mod tint;
 mod track;
 
+use std::cell::OnceCell;
 use std::hash::Hash;
 
 use faultscope_core::NodeId;
@@ -117,6 +118,8 @@ pub struct Diagram<'a> {
     pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
     pub(crate) panels: Vec<(Rect, NodeId)>,
+    /// The lab's name for each node that has one, computed on first use.
+    names: OnceCell<Vec<(NodeId, String)>>,
 }
 
 impl<'a> Diagram<'a> {
@@ -129,6 +132,7 @@ impl<'a> Diagram<'a> {
             links: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
+            names: OnceCell::new(),
         }
     }
 

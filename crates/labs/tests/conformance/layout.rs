@@ -21,6 +21,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(small_diagrams_keep_each_nodes_data),
     per_lab!(small_diagrams_never_cut_off_a_value),
     once!(small_diagrams_keep_the_main_values),
+    per_lab!(uniquely_named_nodes_do_not_show_their_ids),
     per_lab!(diagrams_aggregate_at_the_largest_settings),
     per_lab!(diagrams_are_the_same_after_seeking_back),
     per_lab!(diagrams_with_dragged_nodes_are_legible),
@@ -119,6 +120,20 @@ fn texts(session: &Session, (width, height): (f64, f64), lang: Lang) -> Vec<(Hit
         _ => None,
     });
     texts.collect()
+}
+
+/// Text refers to such a node by its name alone, so its id in the diagram would be a second name.
+fn uniquely_named_nodes_do_not_show_their_ids(lab: &'static Lab) {
+    let mut session = faultscope_labs::open(lab.opening).expect("the opening scenario should open");
+    session.advance(700_000, 20_000);
+    for size in [(390.0, 300.0), (431.0, 342.0), FULL_SIZE] {
+        let texts = texts(&session, size, Lang::En);
+        for id in session.world().servers().map(|node| node.id) {
+            let name = session.node_name(id, Lang::En);
+            let shows_id = texts.contains(&(HitTarget::Node(id.code()), id.to_string()));
+            assert!(name.ends_with(&id.to_string()) || !shows_id, "{name} is labelled {id} at {size:?}");
+        }
+    }
 }
 
 /// Truncation never keeps a caption while cutting off its value, as in "φ =…".

@@ -15,7 +15,8 @@ use crate::lab::i18n::status_label;
 /// The shape of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum NodeShape {
-    /// A disc that holds the id and a short subtitle. Its name and status are left to [`Diagram::caption`].
+    /// A disc that holds the id, or a name that no other node has, and a short subtitle. Its role and status are
+    /// left to [`Diagram::caption`].
     #[default]
     Disc,
     /// A box whose header holds the icon, name, id and status.
@@ -75,17 +76,47 @@ impl<'a> Diagram<'a> {
         self.source.custom_names.iter().find(|(node, _)| *node == id).map(|(_, name)| *name)
     }
 
-    /// Draws the custom name beside each node whose title does not already show it.
+    /// Returns the name that identifies a node without its id: a custom name, or one of the lab's that no other
+    /// node has. Text refers to the node by this name alone, so the diagram does too.
+    fn unique_name(&self, id: NodeId) -> Option<String> {
+        if let Some(custom) = self.custom_name(id) {
+            return Some(custom.to_owned());
+        }
+        let names = self.names.get_or_init(|| {
+            let names = self.source.world.nodes().map(|node| (node.id, (self.source.name)(node)));
+            names.filter(|(_, name)| !name.is_empty()).collect()
+        });
+        let (_, name) = names.iter().find(|(node, _)| *node == id)?;
+        names.iter().all(|(node, other)| *node == id || other != name).then(|| name.clone())
+    }
+
+    /// Returns the id to draw after `title`, which is empty if the title identifies the node.
+    fn id_after(&self, title: &str, id: NodeId) -> String {
+        let is_unique = self.unique_name(id).is_some_and(|name| title.starts_with(&name));
+        if is_unique { String::new() } else { id.to_string() }
+    }
+
+    /// Draws a name beside each node that has a custom name, and each server's disc that has a unique one, unless
+    /// the node already shows it.
     pub(crate) fn add_missing_names(&mut self) {
-        for &(id, name) in self.source.custom_names {
+        // Lines and data mostly lie around or outside a circle of nodes, so its inside is tried first.
+        let sum =
+            self.placements.iter().fold(Point::default(), |sum, placement| sum + placement.bounds.center());
+        let middle = sum * (1.0 / self.placements.len().max(1) as f64);
+        for index in 0..self.placements.len() {
+            let NodePlacement { id, bounds, is_round, .. } = self.placements[index];
+            let needs_name = (is_round && !id.is_client()) || self.custom_name(id).is_some();
+            let Some(name) = self.unique_name(id).filter(|_| needs_name) else { continue };
+            let name = name.as_str();
             let is_title = |mark: &Mark| {
                 mark.hit_target == HitTarget::Node(id.code())
                     && matches!(&mark.shape, Shape::Text(text) if text.content.starts_with(name))
             };
-            let Some(placement) = self.placement(id).filter(|_| !self.scene.marks().any(is_title)) else {
+            if self.scene.marks().any(is_title) {
                 continue;
-            };
-            let (bounds, width) = (placement.bounds, font::TITLE.width_of(name));
+            }
+            let font = if bounds.width < 40.0 { font::CAPTION.bold() } else { font::TITLE };
+            let width = font.width_of(name);
             let reach = Point::new((bounds.width + width) / 2.0 + 4.0, bounds.height / 2.0 + 10.0);
             let sides = [
                 (0.0, 1.0),
@@ -100,10 +131,11 @@ impl<'a> Diagram<'a> {
             let label = |(x, y)| {
                 Rect::from_center(bounds.center() + Point::new(x * reach.x, y * reach.y), width, 18.0)
             };
-            if let Some(rect) = sides.into_iter().map(label).find(|rect| self.is_free(*rect)) {
+            let free = sides.into_iter().map(label).filter(|rect| self.is_free(*rect));
+            if let Some(rect) = free.min_by_key(|rect| rect.center().distance(middle) as u32) {
                 let mut widgets = self.name_widgets(id);
                 widgets.pen().rect(rect, 4.0, Style::fill(ColorToken::Sheet));
-                widgets.text(rect, name, font::TITLE.middle(), ColorToken::Ink);
+                widgets.text(rect, name, font.middle(), ColorToken::Ink);
             }
         }
     }
@@ -175,7 +207,8 @@ impl<'a> Diagram<'a> {
         if rect.height >= 50.0 || !is_up {
             return self.node(id, rect, &style);
         }
-        let name_width = font::TITLE.width_of(&style.name) + font::BODY.width_of(&id.to_string()) + 4.0;
+        let name_width =
+            font::TITLE.width_of(&style.name) + font::BODY.width_of(&self.id_after(&style.name, id)) + 4.0;
         let mut beside = rect.centered(rect.width, 41.0);
         self.node(id, beside, &NodeStyle { icon: None, ..style });
         beside.take_left(name_width + 13.0);
@@ -183,13 +216,14 @@ impl<'a> Diagram<'a> {
         beside.inset(0.0, 3.0)
     }
 
-    /// Draws a disc's name and status in `rect`, on one line or, given 30 px of height, on two. The id follows
-    /// the name if the disc shows an icon instead.
+    /// Draws a disc's name and status in `rect`, on one line or, given 30 px of height, on two. If the disc
+    /// shows an icon, the id follows a name that other nodes share.
     pub fn caption(&mut self, id: NodeId, mut rect: Rect, style: &NodeStyle, anchor: Anchor) {
         let Some(node) = self.source.world.node(id) else { return };
         self.panel(id, rect);
         let (status, color) = self.status(node, style);
         let title = self.title(node, style, rect.width);
+        let suffix = self.id_after(&title, id);
         let mut widgets = self.name_widgets(id);
         if rect.height >= 30.0 {
             let first = rect.take_top(16.0);
@@ -199,7 +233,7 @@ impl<'a> Diagram<'a> {
             return widgets.titled_line(rect, &title, (status, color), anchor);
         }
         match style.icon {
-            Some(_) => widgets.name(rect, id, &title, anchor),
+            Some(_) => widgets.name(rect, (&title, &suffix), anchor),
             None => _ = widgets.text(rect, &title, font::TITLE.anchored(anchor), ColorToken::Ink),
         }
     }
@@ -239,6 +273,7 @@ impl<'a> Diagram<'a> {
             outer - if reserves_timer_arc { (outer / 4.5).min(10.0) } else { 1.5_f64.min(outer / 4.0) };
         let timer = node.timers().find(|timer| Some(node.timer_name(timer)) == style.timer_arc);
         let now_us = self.now_us();
+        let name = self.unique_name(node.id).filter(|_| style.icon.is_none());
         let mut widgets = self.name_widgets(node.id);
         draw_disc(widgets.pen().identify(BODY), center, radius, node.status, style);
         if let Some(timer) = timer.filter(|_| reserves_timer_arc) {
@@ -247,7 +282,6 @@ impl<'a> Diagram<'a> {
             draw_timer_arc(widgets.pen().identify(Identity::EXACT), center, outer - 2.0, remaining);
         }
         let mut inside = Rect::from_center(center, 2.0 * radius, (1.4 * radius).clamp(13.0, 36.0));
-        let name = node.id.to_string();
         let size = (0.55 * radius as f32).floor().clamp(11.0, 17.0);
         let name_font = if radius < 12.0 { TextStyle::sans(size) } else { TextStyle::sans(size).bold() };
         if is_down(node.status) && radius >= MIN_LABELED_RADIUS {
@@ -260,7 +294,8 @@ impl<'a> Diagram<'a> {
             _ if radius < MIN_LABELED_RADIUS - 1.0 => {}
             _ => {
                 let fits = font::CAPTION.width_of(&style.subtitle) <= 1.8 * radius;
-                if radius >= 19.0 && fits && !style.subtitle.is_empty() && !is_down(node.status) {
+                let has_subtitle = !style.subtitle.is_empty() && name.as_ref() != Some(&style.subtitle);
+                if radius >= 19.0 && fits && has_subtitle && !is_down(node.status) {
                     widgets.text(
                         inside.take_bottom(13.0),
                         &style.subtitle,
@@ -268,7 +303,7 @@ impl<'a> Diagram<'a> {
                         style.tint.text(),
                     );
                 }
-                widgets.first_fitting(inside, &[&name], name_font.middle(), ColorToken::Ink);
+                widgets.disc_label(inside, node.id, name.as_deref(), name_font.middle());
             }
         }
         center.polar(radius + 2.0, 0.125)
@@ -277,6 +312,7 @@ impl<'a> Diagram<'a> {
     fn boxed(&mut self, node: &Node, rect: Rect, style: &NodeStyle) -> Rect {
         let (status, color) = self.status(node, style);
         let title = self.title(node, style, rect.width / 2.0);
+        let suffix = self.id_after(&title, node.id);
         let mut widgets = self.name_widgets(node.id);
         widgets.pen().identify(BODY).rect(rect, 6.0, body_style(node.status, style));
         if is_down(node.status) && rect.height >= 16.0 {
@@ -293,7 +329,7 @@ impl<'a> Diagram<'a> {
             content.take_top(30.0).inset(0.0, 5.0)
         };
         content.take_bottom(6.0);
-        let name_width = font::TITLE.width_of(&title) + font::BODY.width_of(&node.id.to_string()) + 4.0;
+        let name_width = font::TITLE.width_of(&title) + font::BODY.width_of(&suffix) + 4.0;
         let status_width = font::BODY.width_of(status) + 4.0;
         // The status takes precedence over the icon and the id, but not over the name.
         let has_status =
@@ -306,7 +342,7 @@ impl<'a> Diagram<'a> {
         if has_status {
             widgets.text(header.take_right(status_width), status, font::BODY.end(), color);
         }
-        widgets.name(header, node.id, &title, Anchor::Start);
+        widgets.name(header, (&title, &suffix), Anchor::Start);
         content
     }
 
@@ -316,6 +352,7 @@ impl<'a> Diagram<'a> {
         let body = body_style(node.status, style);
         let plate = Style::fill(ColorToken::NodeDown);
         let title = self.title(node, style, rect.width / 2.0);
+        let suffix = self.id_after(&title, node.id);
         let mut widgets = self.name_widgets(node.id);
         // The invisible rectangle makes the whole body selectable and gives it a centre.
         widgets.pen().rect(rect, 0.0, Style::default());
@@ -350,7 +387,7 @@ impl<'a> Diagram<'a> {
             }
             (header, footer) = (walls.take_top(18.0), walls.take_bottom(16.0));
         }
-        widgets.name(header.inset(3.0, 0.0), node.id, &title, Anchor::Middle);
+        widgets.name(header.inset(3.0, 0.0), (&title, &suffix), Anchor::Middle);
         widgets.text(footer.inset(2.0, 0.0), status, font::BODY.middle(), color);
         (walls.inset(if walls.width < 110.0 { 4.0 } else { 10.0 }, 3.0), corner)
     }
@@ -381,16 +418,38 @@ impl<'a> Diagram<'a> {
 }
 
 impl WidgetPainter<'_> {
-    /// Draws a name and an id. The id is dropped first, and is used alone if the name does not fit.
-    fn name(&mut self, rect: Rect, id: NodeId, name: &str, anchor: Anchor) {
-        let id = id.to_string();
+    /// Draws a name and its suffix, which is the id, or empty after a unique name. The suffix is dropped first. If the
+    /// name does not fit either, a shared one gives way to the id, and a unique one is shortened.
+    fn name(&mut self, rect: Rect, (name, suffix): (&str, &str), anchor: Anchor) {
         if !name.is_empty() && font::TITLE.width_of(name) <= rect.width && rect.height >= 15.0 {
-            self.titled_line(rect, name, (&id, ColorToken::Quiet), anchor);
-        } else {
-            let choices = [if name.is_empty() { id.as_str() } else { name }, &id];
-            self.first_fitting(rect, &choices, font::CAPTION.bold().anchored(anchor), ColorToken::Ink);
+            return self.titled_line(rect, name, (suffix, ColorToken::Quiet), anchor);
         }
+        let font = font::CAPTION.bold().anchored(anchor);
+        let short = if suffix.is_empty() { index_of(name).unwrap_or(name) } else { suffix };
+        let fits = !name.is_empty() && font.width_of(name) <= rect.width;
+        self.text(rect, if fits { name } else { short }, font, ColorToken::Ink);
     }
+
+    /// Draws a disc's unique name, in a smaller font if necessary. Falls back to the name's index, and then to the id.
+    fn disc_label(&mut self, rect: Rect, id: NodeId, name: Option<&str>, font: TextStyle) {
+        if let Some(name) = name {
+            let fitting = f64::from(font.size) * (rect.width - 5.0) / font.width_of(name).max(1.0);
+            let size = (fitting as f32).floor().min(font.size);
+            let font =
+                if size < font::CAPTION.size { font::CAPTION.middle() } else { TextStyle { size, ..font } };
+            if self.first_fitting(rect, &[name], font, ColorToken::Ink) > 0.0 {
+                return;
+            }
+        }
+        let id = id.to_string();
+        self.first_fitting(rect, &[name.and_then(index_of).unwrap_or(&id)], font, ColorToken::Ink);
+    }
+}
+
+/// Returns the number or letter that ends a name, as in "cache-3" and "Bank A".
+fn index_of(name: &str) -> Option<&str> {
+    let (_, last) = name.rsplit_once([' ', '-'])?;
+    (matches!(last.len(), 1..=2) && last.is_ascii()).then_some(last)
 }
 
 fn body_style(status: Status, style: &NodeStyle) -> Style {
@@ -437,7 +496,13 @@ pub(crate) fn draw_badge(pen: &mut Pen<'_>, at: Point, icon: Icon, color: ColorT
 
 #[cfg(test)]
 mod tests {
-    use super::contains_number;
+    use super::{contains_number, index_of};
+
+    #[test]
+    fn index_is_a_short_last_part() {
+        let names = ["cache-12", "Bank A", "银行 B", "Lock service", "Coordinator"];
+        assert_eq!(names.map(index_of), [Some("12"), Some("A"), Some("B"), None, None]);
+    }
 
     #[test]
     fn distinguishes_numbers_from_node_names() {
