@@ -1,8 +1,10 @@
 //! Derives a lab's glossary from its terms and the prose of its lessons.
 
+mod related;
+
 use std::cmp::Reverse;
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{GlossaryEntry, Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_search::{count_mentions, is_han};
@@ -28,10 +30,13 @@ impl ParsedLesson {
 pub(crate) struct Term {
     /// The headword in English and Chinese.
     pub(crate) name: [String; 2],
-    pub(crate) forms: &'static [&'static str],
-    pub(crate) definition: LocalizedText,
+    pub(crate) forms: Vec<&'static str>,
+    /// The definition in English and Chinese.
+    pub(crate) definition: [String; 2],
     /// The id of the lesson that best explains the term, if any uses it.
     pub(crate) lesson: Option<&'static str>,
+    /// Whether the lab does not define the term, so that the lesson is only the nearest one.
+    pub(crate) is_related: bool,
 }
 
 /// Parses a lab's lessons.
@@ -57,8 +62,8 @@ fn prose(lesson: &Lesson) -> String {
     texts.iter().flat_map(|text| Lang::ALL.map(|lang| text.get(lang))).collect::<Vec<_>>().join("\n")
 }
 
-/// Returns a lab's terms, in the order in which it declares them.
-pub(crate) fn terms(lab: &Lab, lessons: &[ParsedLesson]) -> Vec<Term> {
+/// Returns a lab's terms, in the order in which it declares them, and then the related terms that point to its lessons.
+pub(crate) fn terms(lab: &Lab, lessons: &[ParsedLesson]) -> Result<Vec<Term>, CliError> {
     let descriptions = lab.terms.iter().map(|term| term.sentence).chain([lab.title, lab.sentence]);
     let corpus: Vec<&str> = (descriptions.chain(lab.variants.iter().map(|variant| variant.info().sentence)))
         .map(|text| text.get(Lang::En))
@@ -70,9 +75,10 @@ pub(crate) fn terms(lab: &Lab, lessons: &[ParsedLesson]) -> Vec<Term> {
         let english = headword(form_in(false).or(entry.forms.first()).unwrap_or(&""), &corpus);
         let chinese = form_in(true).map_or_else(|| english.clone(), |form| headword(form, &corpus));
         let lesson = explaining_lesson(entry.forms, lessons);
-        Term { name: [english, chinese], forms: entry.forms, definition: entry.sentence, lesson }
+        let definition = [Lang::En, Lang::Zh].map(|lang| entry.sentence.get(lang).to_owned());
+        Term { name: [english, chinese], forms: entry.forms.to_vec(), definition, lesson, is_related: false }
     };
-    lab.terms.iter().map(term).collect()
+    Ok(lab.terms.iter().map(term).chain(related::terms(lab)?).collect())
 }
 
 /// Returns whether `text` uses any of a term's forms.

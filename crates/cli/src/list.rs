@@ -75,8 +75,8 @@ fn lesson_json(ParsedLesson { source, lesson, .. }: &ParsedLesson) -> Value {
     })
 }
 
-fn term_json(Term { name: [en, zh], definition, lesson, .. }: &Term) -> Value {
-    json!({"name": {"en": en, "zh": zh}, "sentence": localized_json(*definition), "lesson": lesson})
+fn term_json(Term { name: [en, zh], definition: [sentence_en, sentence_zh], lesson, .. }: &Term) -> Value {
+    json!({"name": {"en": en, "zh": zh}, "sentence": {"en": sentence_en, "zh": sentence_zh}, "lesson": lesson})
 }
 
 fn lab_json(lab: &Lab) -> Result<Value, CliError> {
@@ -109,7 +109,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         .iter()
         .map(|strings| json!({"id": strings.id, "title": localized_json(strings.title), "sentence": localized_json(strings.sentence)}))
         .collect();
-    let terms: Vec<Value> = glossary::terms(lab, &lessons).iter().map(term_json).collect();
+    let terms: Vec<Value> = glossary::terms(lab, &lessons)?.iter().map(term_json).collect();
     Ok(json!({
         "id": lab.id,
         "family": localized_json(family),

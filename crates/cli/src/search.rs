@@ -43,7 +43,7 @@ fn build_index() -> Result<Index, CliError> {
     let mut index = Index::default();
     for lab in faultscope_labs::all_labs() {
         let lessons = glossary::lessons(lab)?;
-        let terms = glossary::terms(lab, &lessons);
+        let terms = glossary::terms(lab, &lessons)?;
         index.add(&lab_document(lab));
         for (position, lesson) in lessons.iter().enumerate() {
             index.add(&lesson_document(lab, lesson, &terms, position == 0));
@@ -55,9 +55,9 @@ fn build_index() -> Result<Index, CliError> {
                 lesson: term.lesson.unwrap_or_default(),
                 is_core: false,
                 title: term.name.each_ref().map(String::as_str),
-                definition: translations(term.definition),
+                definition: term.definition.each_ref().map(String::as_str),
             };
-            index.add(&Document { target, names: term.forms.to_vec(), ..Document::default() });
+            index.add(&Document { target, names: term.forms.clone(), ..Document::default() });
         }
     }
     Ok(index)
@@ -113,13 +113,18 @@ fn lesson_document<'a>(lab: &Lab, lesson: &'a ParsedLesson, terms: &[Term], is_f
         document.keywords.push(lab.keywords);
     }
     for term in terms {
-        if lesson.names().iter().any(|name| mentions(name, term.forms)) {
-            document.names.extend(term.forms);
+        // A lesson that mentions a related term must rank above the one that is only nearest to it.
+        if term.is_related {
+            document.keywords.extend(term.forms.iter().filter(|_| term.lesson == Some(source.id)));
+            continue;
+        }
+        if lesson.names().iter().any(|name| mentions(name, &term.forms)) {
+            document.names.extend(&term.forms);
         }
         if term.lesson == Some(source.id) {
-            document.topics.extend(term.forms);
+            document.topics.extend(&term.forms);
         } else if is_first && term.lesson.is_none() {
-            document.keywords.extend(term.forms);
+            document.keywords.extend(&term.forms);
         }
     }
     document

@@ -72,7 +72,7 @@ mod tests {
     #[test]
     fn term_is_listed_under_its_initial_and_links_to_its_lesson() {
         let page = render_body(&[test_lab()]).unwrap();
-        for snippet in ["href=\"#Q\"", "id=\"term-quorum\"", "Quorum 法定人数<", "href=\"./?lesson=one#a\""]
+        for snippet in ["href=\"#Q\"", "id=\"term-quorum\"", "Quorum 多数派<", "href=\"./?lesson=one#a\""]
         {
             assert!(page.contains(snippet), "{snippet} is not in {page}");
         }
