@@ -21,7 +21,7 @@ impl Shape {
             ) => {
                 (*center, *radius) = (center.lerp(*at, fraction), mix(*radius, *size));
                 // The middle of the arc takes the shorter way round.
-                let turns = (from + extent / 2.0 - *start - *sweep / 2.0).round();
+                let turns = (from + extent / 2.0 - *start - *sweep / 2.0).round_ties_even();
                 (*start, *sweep) = (mix(*start, from - turns), mix(*sweep, *extent));
             }
             (Self::Rect { rect, corner }, Self::Rect { rect: from, corner: radius }) => {

@@ -192,7 +192,7 @@ fn draw_line(diagram: &mut Diagram<'_>, partition: &NetworkPartition, normal: Po
     for fraction in [0.2, 0.5, 0.8].into_iter().filter(|_| partition.one_way) {
         draw_blocked_arrow(&mut pen, from.lerp(to, fraction), normal);
     }
-    let anchors = [0.03, 0.97, 0.15, 0.85, 0.3, 0.7].map(|fraction| from.lerp(to, fraction));
+    let anchors = [0.03, 0.97, 0.15, 0.85, 0.3, 0.7, 0.4, 0.6, 0.5].map(|fraction| from.lerp(to, fraction));
     draw_label(diagram, partition, &anchors);
 }
 
@@ -204,7 +204,10 @@ fn draw_outlines(diagram: &mut Diagram<'_>, partition: &NetworkPartition, outlin
             stroke(),
         );
     }
-    let around = |outline: &Rect| [outline.inflated(9.0).at(0.5, 0.0), outline.inflated(9.0).at(0.5, 1.0)];
+    // The wider gap keeps the label clear of the crosses of lost messages.
+    let around = |outline: &Rect| {
+        [(16.0, 0.0), (16.0, 1.0), (9.0, 0.0), (9.0, 1.0)].map(|(gap, y)| outline.inflated(gap).at(0.5, y))
+    };
     draw_label(diagram, partition, &outlines.iter().take(3).flat_map(around).collect::<Vec<_>>());
 }
 

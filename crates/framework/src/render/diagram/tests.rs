@@ -23,7 +23,7 @@ fn render_cluster(count: u16, (class, width, height): (ScreenClass, f64, f64)) -
         settings: &settings,
         state: run.head(),
         custom_names: &[],
-        focus: crate::run::focus::Focus::NONE,
+        focus: Focus::NONE,
     };
     let options = RenderOptions { width, height, class, now_us: 60_000, ..RenderOptions::default() };
     (render_into(Scene::default(), frame, &options), world.messages_in_flight().count())
@@ -118,6 +118,22 @@ fn picture_is_scaled_outside_the_layout_range() {
     };
     assert!((body(2_000.0, 1_200.0).width - 2.0 * body(1_000.0, 600.0).width).abs() < 1e-6);
     assert!((2.0 * body(172.0, 160.0).width - body(344.0, 320.0).width).abs() < 1e-6);
+}
+
+#[test]
+fn partition_lies_where_the_user_drew_it() {
+    let mut session = open("ball:again;r1;s1;@1000cut.n1").unwrap();
+    session.advance(2_000, 1_000);
+    let options = RenderOptions { width: 1_000.0, height: 500.0, ..RenderOptions::default() };
+    let line = |drawn_partitions| {
+        let scene = render(&session, &RenderOptions { drawn_partitions, ..options.clone() });
+        scene.layer(Layer::Partitions)[0].clone()
+    };
+    let below_n1 = render(&session, &options).body_of(HitTarget::Node(1)).unwrap().at(0.5, 1.2);
+    let level = |y: f64| [Point::new(0.1, y / 500.0), Point::new(0.9, y / 500.0)];
+    assert!(line(Vec::new()).distance(below_n1) > 0.0);
+    assert_eq!(line(vec![level(below_n1.y)]).distance(below_n1), 0.0);
+    assert_eq!(line(vec![level(1.0)]), line(Vec::new()), "a line between other sides should be ignored");
 }
 
 #[test]

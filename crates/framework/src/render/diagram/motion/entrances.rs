@@ -47,12 +47,12 @@ fn figures(tracks: &[Track]) -> Vec<Range<usize>> {
 }
 
 /// Starts a figure from the middle of `from`, at `scale` times its size.
-fn start_figure(figure: &mut [Track], from: Point, scale: f64, approach: Approach) {
+fn start_figure(figure: &mut [Track], from: Point, scale: f64) {
     let Some(center) = figure.first().map(|body| body.mark.bounds().center()) else { return };
     for track in figure {
         let mut origin = track.mark.clone();
         origin.transform(scale, from - center * scale);
-        track.start_from(origin.shape, approach);
+        track.start_from(origin.shape, Approach::Slide);
     }
 }
 
@@ -90,7 +90,8 @@ pub(super) fn start_journeys(
             if let Some(from) = from {
                 let scale = (from.height / body.bounds().height.max(1.0)).clamp(INITIAL_SCALE, 1.25);
                 pairing.is_explained[figure.clone()].fill(true);
-                start_figure(&mut new[figure], from.center(), scale, Approach::Travel);
+                new[figure.clone()].iter_mut().for_each(|track| track.is_raised = true);
+                start_figure(&mut new[figure], from.center(), scale);
             }
         }
     }
@@ -121,17 +122,21 @@ pub(super) fn start_in_place(new: &mut [Track], old: &[Track], pairing: &mut Pai
                     body.start_from(collapsed(&body.mark.shape), Approach::Slide);
                     continue;
                 }
-                MarkRole::Plain if replaces_text(body, old, pairing) => continue,
                 MarkRole::Cell => (Point::new(bounds.width.min(MAX_SLIDE), 0.0), 1.0),
                 MarkRole::Coin => (Point::new(0.0, -COIN_RISE), 1.0),
                 MarkRole::Chip | MarkRole::Datum | MarkRole::Vote => (Point::default(), INITIAL_SCALE),
                 _ => (Point::default(), 1.0),
             };
             if (offset, scale) != (Point::default(), 1.0) {
-                start_figure(&mut new[figure.clone()], bounds.center() + offset, scale, Approach::Slide);
+                start_figure(&mut new[figure.clone()], bounds.center() + offset, scale);
             }
         }
-        figure.filter(|&index| !pairing.is_explained[index]).for_each(|index| new[index].fade_in());
+        for index in figure {
+            let track = &mut new[index];
+            if !pairing.is_explained[index] && (track.is_displaced() || !replaces_text(track, old, pairing)) {
+                track.fade_in();
+            }
+        }
     }
 }
 

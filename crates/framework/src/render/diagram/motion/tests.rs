@@ -1,7 +1,7 @@
 //! Tests of the interpolation between frames that are drawn with the toolkit's widgets.
 
 use faultscope_core::NodeId;
-use faultscope_scene::{ColorToken, Identity, Style, overlaps};
+use faultscope_scene::{ColorToken, Identity, Style, SvgOptions, Theme, overlaps, svg};
 
 use super::*;
 use crate::lab::diagram::{Chip, HashRingArc, StripWindow, Tint, Vote, VoteState, WidgetPainter, font};
@@ -61,7 +61,8 @@ fn with_message(mut scene: Scene, payload: &str, recipient: NodeId) -> Scene {
 #[test]
 fn movement_starts_and_ends_at_the_true_frames() {
     let (before, after) = (chip_at(0.0), chip_at(200.0));
-    assert_eq!(picture(&before, &after, 0), before);
+    let painted = |scene: &Scene| svg(scene, Theme::Light, &SvgOptions::default());
+    assert_eq!(painted(&picture(&before, &after, 0)), painted(&before));
     assert_eq!(places(&picture(&before, &after, HALF_US), "owl"), [120.0]);
     assert_eq!(picture(&before, &after, MOVEMENT_US), after);
     let empty = frame(&|_| {});
@@ -159,6 +160,11 @@ fn text_changes_at_once() {
     for after in [text(0.0, "$90"), text(4.0, "$90")] {
         assert_eq!(picture(&text(0.0, "$100"), &after, 0), after);
     }
+    let labeled_by_hand = frame(&|widgets| {
+        widgets.chip(cell(0.0), &Chip::new("", Tint::Ok));
+        widgets.text(cell(0.0), "step", font::TITLE, ColorToken::Ink);
+    });
+    assert_eq!(picture(&labeled_by_hand, &chip_at(0.0), 0), chip_at(0.0));
 }
 
 #[test]

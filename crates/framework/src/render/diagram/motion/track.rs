@@ -7,6 +7,8 @@ use super::is_exact;
 
 /// The distance above its place at which a coin enters and leaves, in pixels.
 pub(super) const COIN_RISE: f64 = 30.0;
+/// The distance beyond which a chip that moves may pass over other marks, in pixels.
+const MAX_SHIFT: f64 = 12.0;
 
 /// What happened between two frames.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,8 +28,6 @@ pub(super) enum Approach {
     Slide,
     /// At speed, because it was already moving.
     Redirect,
-    /// From another holder, above all other marks.
-    Travel,
 }
 
 /// A mark with its movements. Each progress runs from 0 to 1.
@@ -42,6 +42,8 @@ pub(super) struct Track {
     pub(super) part: u8,
     /// The shape from which the mark is moving, and its progress.
     origin: Option<(Shape, Approach, f64)>,
+    /// Whether the mark is painted above all others while it moves, as part of a datum on its way to another place.
+    pub(super) is_raised: bool,
     /// The style from which the mark is changing, and its progress.
     old_style: Option<(Style, f64)>,
     /// The progress of fading in.
@@ -114,6 +116,7 @@ impl Track {
                 place: geometry(&mark.shape).0 - center,
                 part,
                 origin: None,
+                is_raised: false,
                 old_style: None,
                 entered: 1.0,
                 left: None,
@@ -146,7 +149,7 @@ impl Track {
     }
 
     pub(super) const fn is_traveling(&self) -> bool {
-        matches!(self.origin, Some((_, Approach::Travel, _)))
+        self.is_raised && self.is_displaced()
     }
 
     pub(super) const fn is_leaving(&self) -> bool {
@@ -173,10 +176,12 @@ impl Track {
             Style { opacity: after.opacity, ..before } != after && !matches!(self.mark.shape, Shape::Text(_));
         self.old_style = if is_restyled { Some((before, 0.0)) } else { old.old_style };
         if !has_moved {
-            self.origin = old.origin;
+            (self.is_raised, self.origin) = (old.is_raised, old.origin);
         } else if change == Change::Step && !self.follows_time {
             let approach = if old.is_displaced() { Approach::Redirect } else { Approach::Slide };
             self.start_from(old.shape(), approach);
+            let is_datum = matches!(self.mark.identity.role, MarkRole::Chip | MarkRole::Datum);
+            self.is_raised = old.is_traveling() || is_datum && self.offset().length() > MAX_SHIFT;
         }
     }
 
