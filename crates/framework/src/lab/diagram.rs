@@ -17,6 +17,7 @@ mod cluster;
 mod gauge;
 pub mod layout;
 mod node;
+mod stream;
 mod text;
 mod tint;
 mod track;
@@ -35,6 +36,7 @@ pub use self::chip::{Chip, ChipState, StripWindow};
 pub use self::gauge::{HashRingArc, Vote, VoteState};
 pub use self::node::{NodeShape, NodeStyle};
 pub(crate) use self::node::{draw_badge, draw_disc, draw_timer_arc};
+pub use self::stream::RecentOutcomes;
 pub use self::text::{elide, font};
 pub use self::tint::Tint;
 pub use self::track::TimeAxis;
@@ -59,7 +61,8 @@ pub struct MessageStyle {
     /// The data that the message carries, drawn as it is when stored. When space is short, the label is dropped
     /// first. If neither fits, the message is a dot in the payload's colour.
     pub payload: Option<Chip>,
-    /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot.
+    /// Whether the message is routine traffic, such as a heartbeat, which is drawn as a small dot. A
+    /// request with a payload is a larger one, so that a stream shows each request.
     pub is_background: bool,
 }
 
@@ -114,6 +117,10 @@ pub struct Diagram<'a> {
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
     pub(crate) placements: Vec<NodePlacement>,
     pub(crate) links: Vec<(NodeId, NodeId, Style)>,
+    /// The paths that the lab has chosen, each from the lower id to the higher.
+    pub(crate) routes: Vec<((NodeId, NodeId), [Point; 4])>,
+    /// The senders and receivers of requests that get no response.
+    pub(crate) unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
     pub(crate) occupied: Vec<(Rect, Option<NodeId>)>,
     /// The areas set aside for nodes' captions and data, whether or not they are in use.
@@ -130,6 +137,8 @@ impl<'a> Diagram<'a> {
             scene,
             placements: Vec::new(),
             links: Vec::new(),
+            routes: Vec::new(),
+            unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
             names: OnceCell::new(),

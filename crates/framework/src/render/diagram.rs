@@ -13,7 +13,7 @@ mod tests;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
-use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Scene, Shape, Style};
+use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Shape, Style};
 use faultscope_sim::{Node, SimState, World};
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion};
@@ -149,6 +149,13 @@ fn draw_links(diagram: &mut Diagram<'_>, world: &World) {
             0.0..1.0,
             style,
         );
+    }
+    for (from, to) in std::mem::take(&mut diagram.unanswered) {
+        // Requests across a partition end at its line, which needs no further mark.
+        let route = Route::between(diagram, from, to).filter(|_| !world.is_partitioned(from, to));
+        let Some(route) = route else { continue };
+        let at = Rect::from_center(route.at(1.0), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
+        messages::paint_cross(&mut diagram.scene.pen(Layer::Labels, HitTarget::None), at, 1.0);
     }
 }
 

@@ -95,8 +95,8 @@ pub(super) fn draw(
 
 /// Draws a message as a dot in its payload's colour, and returns its bounds.
 fn draw_dot(diagram: &mut Diagram<'_>, message: &InFlightMessage, style: &MessageStyle, at: Point) -> Rect {
-    let (radius, quiet) =
-        if style.is_background { (3.0, ColorToken::Dot) } else { (5.5, ColorToken::InkSoft) };
+    let is_small = style.is_background && (style.payload.is_none() || message.body.is_reply());
+    let (radius, quiet) = if is_small { (3.0, ColorToken::Dot) } else { (5.5, ColorToken::InkSoft) };
     let tint = style.payload.as_ref().map_or(Tint::Neutral, |payload| payload.tint);
     let color = if tint == Tint::Neutral { quiet } else { tint.stroke() };
     let datum = style.payload.as_ref().map_or(0, Chip::digest);

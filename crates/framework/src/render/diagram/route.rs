@@ -27,8 +27,13 @@ impl Route {
             diagram.placements.get(index).copied()
         };
         let (one, other) = (find(from.min(to))?, find(from.max(to))?);
-        let is_straight = one.is_round && other.is_round && from != to;
-        let mut points = if is_straight { straight(one, other) } else { curved(diagram, one, other) };
+        let chosen = diagram.routes.iter().find(|(ends, _)| *ends == (one.id, other.id));
+        let is_straight = chosen.is_none() && one.is_round && other.is_round && from != to;
+        let mut points = match chosen {
+            Some((_, points)) => *points,
+            None if is_straight => straight(one, other),
+            None => curved(diagram, one, other),
+        };
         let mut ends = [one.bounds, other.bounds];
         if from > to {
             points.reverse();
