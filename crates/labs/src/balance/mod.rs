@@ -42,7 +42,8 @@ pub static LAB: Lab = Lab {
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "balance:round-robin;r1;s4;requests=0;workers=2;service_us=60000;@5000do.c1.rate.45;\
         @10000do.c2.rate.40;@700000crash.n3;@2000000restart.n3",
-    opening: "balance:round-robin;r1;s1;workers=2;service_us=60000;think_us=5000-15000",
+    opening: "balance:round-robin;r1;s1;requests=0;workers=6;service_us=100000;latency_us=40000-50000;check_timeout_us=110000;\
+        server_timeout_us=450000;client_timeout_us=1500000;@1000do.c1.rate.30;@17000do.c2.rate.30",
     ..strings::LAB
 };
 

@@ -3,8 +3,9 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::balance::{Backend, Balance, Balancer, HealthChecking, Job, Params, PendingRequest};
+use faultscope_sim::Status;
 
-use super::{World, strings};
+use super::{Node, World, strings};
 
 /// Returns the number of servers that may receive requests.
 pub(super) fn available_count(balancer: &Balancer) -> u64 {
@@ -23,6 +24,11 @@ pub(super) fn active_balancer(world: World<'_>) -> Option<(NodeId, &Balancer)> {
 /// Returns the active balancer's view of a server.
 pub(super) fn backend(world: World<'_>, server: NodeId) -> Option<&Backend> {
     active_balancer(world)?.1.backends.iter().find(|backend| backend.id == server)
+}
+
+/// Returns whether a node is running and not hung, regardless of the balancer's view.
+pub(super) fn is_responsive(node: Node<'_>) -> bool {
+    node.status == Status::Up && !matches!(node.machine(), Some(Balance::Server(server)) if server.hangs)
 }
 
 /// Returns the reason why a server is out of rotation, if it is.

@@ -1,11 +1,12 @@
 //! Node state as JSON fields, for traces and the inspector.
 
 use faultscope_framework::lab::merge_fields;
-use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, Server};
+use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Client, REGISTRY, SERVER, Server};
 use serde_json::{Map, Value, json};
 
-use crate::balance::Node;
-use crate::balance::query::available_count;
+use super::history::BalanceHistory;
+use crate::balance::query::{self, available_count};
+use crate::balance::{Node, World};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
@@ -21,6 +22,22 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         None => json!({}),
     };
     merge_fields([json!({ "role": role_name(node) }), value])
+}
+
+/// Returns each server's percentage of recent requests and its consecutive failed checks, and the total queue length.
+pub(super) fn summary(world: World<'_>, history: &BalanceHistory) -> Map<String, Value> {
+    let (mut share, mut failed_checks, mut waiting) = (Map::new(), Map::new(), 0);
+    for node in world.servers().filter(|node| node.role() == SERVER) {
+        let streak = query::backend(world, node.id)
+            .filter(|backend| backend.is_up)
+            .map_or(0, |backend| backend.streak);
+        share.insert(node.id.to_string(), history.share_percent(node.id, world.now_us()).unwrap_or(0).into());
+        failed_checks.insert(node.id.to_string(), streak.into());
+        if let Some(Balance::Server(server)) = node.machine() {
+            waiting += server.queue.len() as u64;
+        }
+    }
+    merge_fields([json!({ "share": share, "failed_checks": failed_checks, "waiting": waiting })])
 }
 
 fn role_name(node: Node<'_>) -> &'static str {

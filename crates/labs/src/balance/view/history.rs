@@ -1,6 +1,8 @@
 //! The history that the diagram needs: throughput and latency over time, recent picks, and retries.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::diagram::RecentOutcomes;
 use faultscope_protocol::balance::{Balance, Message, Note, Status};
 use faultscope_sim::{History, StepKind};
 
@@ -55,6 +57,8 @@ pub(in crate::balance) struct BalanceHistory {
     picks: Vec<(u32, NodeId)>,
     /// The latest retries, as the balancer and its request number.
     retries: Vec<(NodeId, u64)>,
+    /// The outcomes of each client's latest requests.
+    pub(super) outcomes: VecMap<NodeId, RecentOutcomes>,
     /// The latest crashes and restarts, as `(time in microseconds, node, is a crash)`.
     pub(super) faults: Vec<(u64, NodeId, bool)>,
 }
@@ -68,10 +72,16 @@ fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usize) {
 
 impl BalanceHistory {
     /// Returns the percentage of recent requests that went to `server`, or `None` if there are too few samples.
-    pub(in crate::balance) fn share_percent(&self, server: NodeId) -> Option<usize> {
-        let (count, total) =
-            (self.picks.iter().filter(|(_, pick)| *pick == server).count(), self.picks.len());
+    pub(in crate::balance) fn share_percent(&self, server: NodeId, now_us: u64) -> Option<usize> {
+        let recent = &self.picks[self.expired_picks(now_us)..];
+        let (count, total) = (recent.iter().filter(|(_, pick)| *pick == server).count(), recent.len());
         (total >= MIN_PICKS).then(|| (100 * count + total / 2) / total)
+    }
+
+    /// Returns the number of picks that are too old to count at `now_us`.
+    fn expired_picks(&self, now_us: u64) -> usize {
+        let index = (now_us / INTERVAL_US) as u32;
+        self.picks.iter().take_while(|(picked, _)| index.wrapping_sub(*picked) > SHARE_INTERVALS).count()
     }
 
     /// Returns whether a balancer's request is a recent retry.
@@ -126,11 +136,8 @@ impl History<Balance> for BalanceHistory {
                 }
                 continue;
             }
-            let index = (at_us / INTERVAL_US) as u32;
-            let expired =
-                self.picks.iter().take_while(|(picked, _)| index.wrapping_sub(*picked) > SHARE_INTERVALS);
-            self.picks.drain(..expired.count());
-            push_bounded(&mut self.picks, (index, sent.to), MAX_PICKS);
+            self.picks.drain(..self.expired_picks(at_us));
+            push_bounded(&mut self.picks, ((at_us / INTERVAL_US) as u32, sent.to), MAX_PICKS);
             if step.notes().any(|note| matches!(note, Note::Retried { .. })) {
                 self.update_interval(at_us, &|interval| interval.retries += 1);
                 push_bounded(&mut self.retries, (id, number), MAX_RETRIES);
@@ -138,6 +145,7 @@ impl History<Balance> for BalanceHistory {
         }
         for note in step.notes() {
             let Note::Ended { number, status } = *note else { continue };
+            self.outcomes.entry(id).or_default().push(status == Status::Ok);
             let index = self.timed.iter().position(|&(client, timed, _)| (client, timed) == (id, number));
             let latency_us = index.map(|index| at_us.saturating_sub(self.timed.remove(index).2));
             self.update_interval(at_us, &|interval| {

@@ -196,6 +196,19 @@ fn diagram_shows_queues_and_counters() {
     assert!(longest_queue > 5, "{longest_queue}");
 }
 
+#[test]
+fn shares_show_a_dead_server_in_rotation_and_expire_with_the_traffic() {
+    let spec = "balance:no-checks;r1;s1;clients=1;requests=0;retries=0;@100000do.c1.rate.60;@500000crash.n3;\
+        @2000000do.c1.rate.0;@4000000do.c1.rate.0";
+    let mut session = session_at(spec, 4_000_000);
+    let share = |session: &_, server| {
+        node_labels(session, NodeId::server(server)).into_iter().find(|label| label.contains('%'))
+    };
+    assert_eq!([2, 3].map(|server| share(&session, server)), [None, None]);
+    session.seek_time(1_900_000);
+    assert!(share(&session, 3).is_some_and(|label| label.starts_with("Still gets 3")));
+}
+
 /// Reads the lines of the chart with this title. A point is the fraction of the time axis and the value.
 fn chart_lines(scene: &Scene, title: &str) -> Vec<Vec<(f64, f64)>> {
     let is_text =
