@@ -2,7 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_protocol::incident::{
-    Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service, hosts,
+    BALANCER_ID, Balancer, Host, HostFault, IncidentMilestones, IncidentNode, MONITOR_ID, Monitor, Service,
+    hosts,
 };
 use faultscope_sim::Status;
 
@@ -14,6 +15,22 @@ pub(super) fn monitor(world: World<'_>) -> Option<&Monitor> {
         IncidentNode::Monitor(monitor) => Some(monitor),
         _ => None,
     }
+}
+
+/// Returns the balancer's state if it is running.
+pub(super) fn balancer(world: World<'_>) -> Option<&Balancer> {
+    match world.node(BALANCER_ID)?.machine()? {
+        IncidentNode::Balancer(balancer) => Some(balancer),
+        _ => None,
+    }
+}
+
+/// Returns the numbers of successful and failed purchases of all customers.
+pub(super) fn purchases(world: World<'_>) -> (u32, u32) {
+    world.clients().fold((0, 0), |(ok, failed), node| match node.machine() {
+        Some(IncidentNode::Customer(customer)) => (ok + customer.ok, failed + customer.failed),
+        _ => (ok, failed),
+    })
 }
 
 /// Returns the node's state if it is a running host.

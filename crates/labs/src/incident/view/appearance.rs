@@ -12,7 +12,7 @@ use crate::incident::{Node, strings};
 /// Returns a node's constant name. The service on a host can change, so that is its role instead.
 pub(super) fn name(node: Node<'_>) -> LocalizedText {
     match node.role() {
-        BALANCER => strings::LOAD_BALANCER,
+        BALANCER => strings::BALANCER,
         MONITOR => strings::MONITOR,
         HOST => strings::HOST,
         CONSOLE => strings::ON_CALL,

@@ -122,14 +122,13 @@ fn draw_service_map(
     };
     let (exit, entry) = if is_vertical { ((0.5, 1.0), (0.5, 0.0)) } else { ((1.0, 0.5), (0.0, 0.5)) };
     let balancer = place(0, 0, 1);
-    let name = if balancer.width >= 150.0 { strings::LOAD_BALANCER } else { strings::BALANCER };
     let status = strings::OF_REQUESTS.fill(
         lang,
         &[("failed", &report.failed.to_string()), ("all", &(report.ok + report.failed).to_string())],
     );
     let tint = if report.failed > 0 { Tint::Warn } else { Tint::Neutral };
 
-    draw_card(widgets, balancer, BALANCER_ID, name.get(lang), (&status, tint));
+    draw_card(widgets, balancer, BALANCER_ID, strings::BALANCER.get(lang), (&status, tint));
     let is_drained = |id| console.entered.iter().any(|(_, action)| *action == OperatorAction::Drain(id));
     let mut callers = vec![(BALANCER_ID, balancer)];
     for (index, service) in [(1, Service::Shop), (2, Service::Stock)] {

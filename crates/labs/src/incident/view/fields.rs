@@ -7,8 +7,8 @@ use faultscope_protocol::incident::{
 };
 use serde_json::{Map, Value, json};
 
-use crate::incident::Node;
-use crate::incident::query::stage_durations;
+use crate::incident::query::{purchases, responsive_replicas, stage_durations};
+use crate::incident::{Node, World};
 
 /// Returns a node's state as JSON fields.
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
@@ -37,6 +37,14 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         },
     };
     merge_fields([value])
+}
+
+/// Returns the outcomes of all purchases, and the number of replicas of each service that respond.
+pub(super) fn summary(world: World<'_>) -> Map<String, Value> {
+    let (served, failed) = purchases(world);
+    let [shop, stock] =
+        [Service::Shop, Service::Stock].map(|service| responsive_replicas(world, service) as u64);
+    merge_fields([json!({ "served": served, "failed": failed, "ready": { "shop": shop, "stock": stock } })])
 }
 
 /// Returns the role shown for a node that is not running.

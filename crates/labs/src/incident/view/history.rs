@@ -2,9 +2,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::diagram::RecentOutcomes;
 use faultscope_protocol::detector::monitor::SpanStatus;
-use faultscope_protocol::incident::{ConsoleEvent, HealthReport, IncidentNode, Message, Note};
-use faultscope_sim::History;
+use faultscope_protocol::incident::{BALANCER_ID, ConsoleEvent, HealthReport, IncidentNode, Message, Note};
+use faultscope_sim::{History, StepKind};
 
 use crate::incident::{Step, World};
 
@@ -12,6 +13,13 @@ use crate::incident::{Step, World};
 pub(super) const BUCKET_US: u64 = 250_000;
 /// The number of samples kept for each chart.
 pub(super) const MAX_SAMPLES: usize = 32;
+
+/// The indices of the outcomes in a bucket.
+const SOLD: usize = 0;
+const RETRIED: usize = 1;
+const FAILED: usize = 2;
+/// The number of calls from which the widths of the streams are calculated.
+const MAX_RECENT_CALLS: usize = 72;
 
 /// The recent calls from one node to another. Times are in microseconds.
 #[derive(Clone, Copy, Default)]
@@ -36,6 +44,12 @@ pub(super) struct ReportSample {
 pub(in crate::incident) struct IncidentHistory {
     /// The calls for each caller and callee.
     pub(super) calls: VecMap<(NodeId, NodeId), RecentCalls>,
+    /// The latest calls, oldest first, as `(time in microseconds, (caller, callee))`.
+    recent_calls: Vec<(u64, (NodeId, NodeId))>,
+    /// The outcomes of the latest purchases.
+    pub(super) purchases: RecentOutcomes,
+    /// The outcomes of the latest calls to each host, as the shops reported them.
+    pub(super) outcomes: VecMap<NodeId, RecentOutcomes>,
     /// The time at which each shop replica last reported an error to the balancer, in microseconds.
     pub(super) error_reports_us: VecMap<NodeId, u64>,
     /// The numbers of successful, retried and failed requests in each recent bucket, keyed by its index.
@@ -56,7 +70,21 @@ fn insert_sample<T>(samples: &mut Vec<T>, sample: T, time_us: fn(&T) -> u64) {
 }
 
 impl IncidentHistory {
+    /// Returns the fraction of the calls since `since_us` in one tier that `link` carried. The tiers are the calls
+    /// of customers, of the balancer and of hosts.
+    pub(super) fn share(&self, link: (NodeId, NodeId), since_us: u64) -> f32 {
+        let tier = |(caller, _): (NodeId, NodeId)| (caller.is_client(), caller == BALANCER_ID);
+        let calls = self
+            .recent_calls
+            .iter()
+            .filter(|(at_us, other)| *at_us >= since_us && tier(*other) == tier(link));
+        calls.clone().filter(|(_, other)| *other == link).count() as f32 / calls.count().max(1) as f32
+    }
+
     fn count_request(&mut self, at_us: u64, outcome: usize) {
+        if outcome != RETRIED {
+            self.purchases.push(outcome == SOLD);
+        }
         self.requests.entry(at_us / BUCKET_US).or_default()[outcome] += 1;
         if self.requests.len() > MAX_SAMPLES
             && let Some((&oldest, _)) = self.requests.first_key_value()
@@ -81,11 +109,20 @@ impl IncidentHistory {
 impl History<IncidentNode> for IncidentHistory {
     fn record(&mut self, _: World<'_>, step: Step<'_>) {
         let Some(id) = step.node else { return };
+        // A replica that stops no longer waits for its calls, so they say nothing about the callees.
+        let is_reassigned = matches!(step.delivered(), Some(Message::Restart | Message::Run { .. }));
+        if is_reassigned
+            || step.kind == StepKind::Crash
+            || step.notes().any(|note| matches!(note, Note::Crashed { .. }))
+        {
+            self.calls.retain(|(caller, _), _| *caller != id);
+        }
         for note in step.notes() {
             match note {
-                Note::Sold { .. } => self.count_request(step.at_us, 0),
-                Note::Retried { .. } => self.count_request(step.at_us, 1),
-                Note::Failed { .. } => self.count_request(step.at_us, 2),
+                Note::Ready { .. } => _ = self.outcomes.remove(&id),
+                Note::Sold { .. } => self.count_request(step.at_us, SOLD),
+                Note::Retried { .. } => self.count_request(step.at_us, RETRIED),
+                Note::Failed { .. } => self.count_request(step.at_us, FAILED),
                 _ => {}
             }
         }
@@ -107,12 +144,21 @@ impl History<IncidentNode> for IncidentHistory {
                     let calls = self.calls.entry((id, sent.to)).or_default();
                     calls.sent_us = step.at_us;
                     calls.unanswered_since_us.get_or_insert(step.at_us);
+                    if self.recent_calls.len() == MAX_RECENT_CALLS {
+                        self.recent_calls.remove(0);
+                    }
+                    self.recent_calls.push((step.at_us, (id, sent.to)));
                 }
                 // The shop's trace shows whether the stock replica responded in time.
-                Message::Served { trace, .. } => match trace[..] {
-                    [(stock, SpanStatus::Ok), _] => self.record_response(id, stock),
-                    _ => _ = self.error_reports_us.insert(id, step.at_us),
-                },
+                Message::Served { trace, .. } => {
+                    for &(host, span) in trace {
+                        self.outcomes.entry(host).or_default().push(span == SpanStatus::Ok);
+                    }
+                    match trace[..] {
+                        [(stock, SpanStatus::Ok), _] => self.record_response(id, stock),
+                        _ => _ = self.error_reports_us.insert(id, step.at_us),
+                    }
+                }
                 _ => {}
             }
         }

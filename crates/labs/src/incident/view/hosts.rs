@@ -1,45 +1,44 @@
 //! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
+use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::incident::{MACHINE_COUNT, Params, hosts, machine_of};
-use faultscope_scene::{Icon, Rect};
+use faultscope_protocol::incident::Params;
+use faultscope_scene::{ColorToken, Icon, Rect};
 use faultscope_sim::Status;
 
 use super::appearance::role;
 use super::history::IncidentHistory;
+use super::layout::Layout;
 use super::{TRAFFIC, linger_us};
 use crate::incident::strings::{evidence, timer_name};
 use crate::incident::{Node, World, query, strings};
 
-/// Draws the machines as rows if `rect` is wide enough for three hosts, and otherwise as columns.
 pub(super) fn draw_machines(
     world: World<'_>,
     params: &Params,
     history: &IncidentHistory,
     diagram: &mut Diagram<'_>,
-    rect: Rect,
+    layout: &Layout,
 ) {
-    let (count, is_rows) = (usize::from(MACHINE_COUNT), diagram.area().width >= 500.0);
-    for machine in 0..MACHINE_COUNT {
-        let index = usize::from(machine);
-        let zone = if is_rows {
-            rect.row(index, count, rect.height / 20.0)
-        } else {
-            rect.column(index, count, 12.0)
-        };
-        let title = strings::MACHINE.fill(diagram.lang(), &[("number", &(machine + 1).to_string())]);
-        let inside = diagram.widgets(None).zone(zone, &title, Tint::Neutral);
-        let nodes: Vec<Node<'_>> =
-            hosts().filter(|id| machine_of(*id) == machine).filter_map(|id| world.node(id)).collect();
-        for (slot, &node) in nodes.iter().enumerate() {
-            let rect = match is_rows {
-                true => inside.column(slot, nodes.len(), (inside.width - 300.0).clamp(60.0, 400.0) / 6.0),
-                false => inside.row(slot, nodes.len(), inside.height / 14.0),
-            };
-            draw_host(world, params, history, diagram, rect.centered(170.0, 82.0), node);
+    for (number, (zone, title_rect)) in (1..).zip(layout.machines) {
+        let title = strings::MACHINE.fill(diagram.lang(), &[("number", &number.to_string())]);
+        let mut widgets = diagram.widgets(None);
+        widgets.zone(zone, "", Tint::Neutral);
+        widgets.text(title_rect, &title, font::CAPTION.bold(), ColorToken::InkSoft);
+    }
+    for &(id, rect) in &layout.hosts {
+        if let Some(node) = world.node(id) {
+            draw_host(world, params, history, diagram, rect, node);
         }
     }
+}
+
+/// Returns whether the balancer uses only this replica of a service that should have more.
+fn is_last_in_rotation(world: World<'_>, params: &Params, id: NodeId) -> bool {
+    query::balancer(world).is_some_and(|balancer| {
+        (params.shops > 1 && balancer.shops == [id]) || (params.stocks > 1 && balancer.stocks == [id])
+    })
 }
 
 fn draw_host(
@@ -63,7 +62,11 @@ fn draw_host(
             .iter()
             .any(|((_, callee), calls)| *callee == node.id && is_recent(calls.sent_us))
         {
-            strings::SERVING.get(lang).clone_into(&mut state.0);
+            let is_alone =
+                is_last_in_rotation(world, params, node.id) && rect.height >= 50.0 && rect.width >= 132.0;
+            if is_alone { strings::ALL_THE_LOAD } else { strings::SERVING }
+                .get(lang)
+                .clone_into(&mut state.0);
         }
     }
     if state.1 == Tint::Danger {
@@ -97,7 +100,6 @@ fn draw_host(
         style.icon = None;
     }
     let mut inside = diagram.node(node.id, rect, &style);
-    let mut widgets = diagram.widgets(node.id);
     if let Some(timer) = timer {
         let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
         let progress = now_us.saturating_sub(timer.set_us).min(total_us) as f64 / total_us as f64;
@@ -106,7 +108,18 @@ fn draw_host(
         } else {
             rect.inset(6.0, 2.0).take_bottom(3.0)
         };
-        widgets.bar(bar, progress, 0.0, if is_fault { Tint::Danger } else { TRAFFIC });
+        diagram.widgets(node.id).exact().bar(
+            bar,
+            progress,
+            0.0,
+            if is_fault { Tint::Danger } else { TRAFFIC },
+        );
+    }
+    let mut widgets = diagram.widgets(node.id);
+    let is_ready = query::host(node).and_then(|host| host.replica).is_some_and(|replica| replica.is_ready());
+    if is_ready && inside.height >= 16.0 * lines.len() as f64 + 11.0 {
+        widgets
+            .outcomes(inside.take_bottom(12.0), history.outcomes.get(&node.id).copied().unwrap_or_default());
     }
     for (text, tint) in lines {
         let (row, fonts) = (inside.take_top(16.0), [font::BODY.bold(), font::BODY, font::CAPTION]);

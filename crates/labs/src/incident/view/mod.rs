@@ -7,33 +7,39 @@ mod dashboard;
 mod fields;
 mod history;
 mod hosts;
+mod layout;
+mod messages;
 mod panels;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::on_call_console::{OnCallConsole, OnCallLogEntry};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::incident::{
-    BALANCER_ID, CONSOLE, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
+    BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+use faultscope_scene::{ColorToken, Icon, Rect, Style};
 use faultscope_sim::Action;
+use serde_json::{Map, Value};
 
 use self::appearance::{host_status, is_paged, monitor_status, role};
 use self::console::{find, gauges};
 use self::history::IncidentHistory;
+use self::layout::Layout;
 use super::model::IncidentModel;
 use super::query::{responsive_hosts, running_hosts};
 use super::strings::{self, command, command_name};
-use super::{Node, World};
+use super::{Node, World, query};
 
 /// The colour of requests.
 const TRAFFIC: Tint = Tint::owner(0);
+/// The colour of retries.
+const RETRY: Tint = Tint::owner(1);
 
 impl LabView for IncidentModel {
     type History = IncidentHistory;
@@ -66,6 +72,10 @@ impl LabView for IncidentModel {
         Some(OnCallConsole { gauges: gauges(console, world.now_us(), lang), lines })
     }
 
+    fn summary(&self, world: World<'_>, _: &IncidentHistory, _: &Settings) -> Map<String, Value> {
+        fields::summary(world)
+    }
+
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         appearance::name(node).get(lang).to_owned()
     }
@@ -81,7 +91,8 @@ impl LabView for IncidentModel {
             Some((IncidentNode::Monitor(monitor), params)) => monitor_status(monitor, params, lang),
             Some((IncidentNode::Host(host), _)) => host_status(host, lang),
             Some((IncidentNode::Customer(customer), _)) => match customer.failed {
-                0 => (counted(strings::SUCCEEDED, customer.ok), Severity::Normal),
+                // A count of purchases would make each one an event that playback dwells on.
+                0 => (strings::NO_FAILURES.get(lang).to_owned(), Severity::Normal),
                 failed => (counted(strings::FAILED, failed), Severity::Danger),
             },
             Some((IncidentNode::Console(console), _)) if is_paged(console) => {
@@ -106,52 +117,30 @@ impl LabView for IncidentModel {
         if diagram.options.is_dashboard {
             return dashboard::draw(world, params, history, diagram);
         }
-        let area = diagram.area();
-        let layout = if area.width >= 500.0 {
-            Layout::landscape(area, params)
-        } else {
-            Layout::portrait(area, params)
-        };
-        let customers: Vec<NodeId> =
-            world.clients().filter(|node| node.role() != CONSOLE).map(|node| node.id).collect();
-        diagram.clients(layout.customers, &customers);
+        let layout = Layout::new(diagram.area(), params.console.is_some());
+        panels::draw_customers(world, history, diagram, &layout);
         if let Some(console) = params.console {
-            diagram.clients(layout.console, &[console]);
+            diagram.clients(layout.console.inset(3.0, 0.0), &[console]);
         }
-        draw_balancer(diagram, layout.balancer);
-        hosts::draw_machines(world, params, history, diagram, layout.machines);
-        panels::draw_monitor(world, diagram, layout.monitor);
+        draw_balancer(world, diagram, layout.balancer);
+        hosts::draw_machines(world, params, history, diagram, &layout);
+        panels::draw_monitor(world, params, diagram, layout.monitor);
         panels::draw_replicas(world, params, diagram, layout.replicas);
-        panels::draw_requests(history, diagram, layout.chart);
-        draw_streams(params, history, diagram);
+        if layout.chart.height > 0.0 {
+            panels::draw_requests(history, diagram, layout.chart);
+        }
+        layout.route(diagram);
+        draw_streams(params, history, diagram, if layout.is_landscape { 26.0 } else { 16.0 });
     }
 
-    /// Labels requests and the monitor's interventions. Health checks and telemetry are background traffic.
     fn message_style(
         &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
+        world: World<'_>,
+        ends: (NodeId, NodeId),
         message: &Message,
         lang: Lang,
     ) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(message, false));
-        let outcome = |is_ok: bool| {
-            let tint = if is_ok { TRAFFIC } else { Tint::Danger };
-            MessageStyle::default().with_payload(Chip::new(style.label.clone(), tint))
-        };
-        match message {
-            Message::Buy { .. } | Message::Serve { .. } | Message::Reserve { .. } => outcome(true),
-            Message::Bought { is_ok, .. } | Message::Reserved { is_ok, .. } => outcome(*is_ok),
-            Message::Served { trace, .. } => outcome(strings::failed_host(trace).is_none()),
-            Message::Run { job: Some(job) } => {
-                style.with_payload(Chip::new(strings::job_name(job, lang), Tint::Neutral))
-            }
-            Message::Order { order, .. } => {
-                style.with_payload(Chip::new(strings::operator_action(order, lang), Tint::Neutral))
-            }
-            Message::Restart | Message::Page { .. } => style,
-            _ => MessageStyle::background(),
-        }
+        messages::style(world, ends, message, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
@@ -169,73 +158,22 @@ impl LabView for IncidentModel {
     }
 }
 
-/// The rectangle allotted to each part of the diagram.
-struct Layout {
-    customers: Rect,
-    console: Rect,
-    balancer: Rect,
-    machines: Rect,
-    monitor: Rect,
-    replicas: Rect,
-    chart: Rect,
-}
-
-impl Layout {
-    fn landscape(mut area: Rect, params: &Params) -> Self {
-        let (width, height) = (area.width, area.height);
-        let console_width = if params.console.is_some() { 68.0 } else { 0.0 };
-        let mut bottom = area.take_bottom((0.25 * height).max(80.0));
-        area.take_bottom(0.06 * height);
-        let mut front = area.take_left(if width >= 620.0 { (0.3 * width).max(210.0) } else { 0.3 * width });
-        area.take_left(0.04 * width);
-        let chart = bottom.take_left((width - 260.0 - console_width).min(0.42 * width));
-        bottom.take_left(0.03 * width);
-        let console = bottom.take_right(console_width);
-        // The balancer is level with the gap between the machines, through which it reaches the far hosts.
-        let mut row = front.centered(front.width, 72.0);
-        let replicas = front.take_bottom((0.24 * front.height).max(58.0));
-        let (customers, balancer) = if front.width >= 210.0 {
-            let customers =
-                row.take_left(70.0).translated(Point::new(0.0, (replicas.y - row.bottom()).clamp(0.0, 16.0)));
-            (customers, row.take_right((row.width - 28.0).min(150.0)).centered(150.0, 60.0))
-        } else {
-            front.take_bottom(4.0);
-            (front.take_bottom((0.42 * front.height).min(72.0)), front.centered(150.0, 54.0))
-        };
-        Self {
-            customers,
-            console: console.inset(3.0, 0.0),
-            balancer,
-            machines: area,
-            monitor: bottom,
-            replicas,
-            chart,
+/// Draws the balancer with its policy, and a dot for each request whose response it awaits.
+fn draw_balancer(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+    let mut style = NodeStyle { icon: Some(Icon::FanOut), ..diagram.node_style(BALANCER_ID, NodeShape::Box) };
+    let policy = std::mem::take(&mut style.status);
+    let mut inside = diagram.node(BALANCER_ID, rect, &style);
+    let mut widgets = diagram.widgets(BALANCER_ID);
+    widgets.text(inside.take_top(18.0), &policy, font::BODY, ColorToken::InkSoft);
+    let mut widgets = widgets.exact();
+    let attempts = query::balancer(world).into_iter().flat_map(|balancer| balancer.open.values());
+    for attempt in attempts {
+        let cell = inside.take_left(14.0);
+        if cell.width.min(cell.height) >= 12.0 {
+            let tint = if attempt.failed.is_empty() { TRAFFIC } else { RETRY };
+            widgets.pen().circle(cell.center(), 5.0, Style::fill(tint.stroke()));
         }
     }
-
-    fn portrait(mut area: Rect, params: &Params) -> Self {
-        let is_tall = area.height >= 400.0;
-        let mut top = area.take_top(54.0);
-        area.take_top(if is_tall { 14.0 } else { 4.0 });
-        let chart = area.take_bottom(if is_tall { 0.16 * area.height + 14.0 } else { 46.0 });
-        area.take_bottom(if is_tall { 8.0 } else { 3.0 });
-        let mut monitor = area.take_bottom(74.0);
-        area.take_bottom(8.0);
-        let console = monitor.take_right(if params.console.is_some() { 56.0 } else { 0.0 }).inset(2.0, 0.0);
-        let replicas = top.take_right(0.34 * top.width);
-        let customers = top.take_left(0.4 * top.width);
-        Self { customers, console, balancer: top.inset(10.0, 2.0), machines: area, monitor, replicas, chart }
-    }
-}
-
-fn draw_balancer(diagram: &mut Diagram<'_>, rect: Rect) {
-    let mut style = NodeStyle { icon: Some(Icon::FanOut), ..diagram.node_style(BALANCER_ID, NodeShape::Box) };
-    if font::TITLE.width_of(&style.name) + 60.0 > rect.width {
-        diagram.localize(strings::BALANCER).clone_into(&mut style.name);
-    }
-    let policy = std::mem::take(&mut style.status);
-    let inside = diagram.node(BALANCER_ID, rect, &style);
-    diagram.widgets(BALANCER_ID).first_fitting(inside, &[&policy], font::BODY, ColorToken::InkSoft);
 }
 
 /// Returns how long a path or an error report stays visible after its last use, in microseconds.
@@ -243,22 +181,28 @@ const fn linger_us(params: &Params) -> u64 {
     12 * params.call_us
 }
 
-/// Draws the paths that requests have recently taken: as streams, or in red dashes while their calls fail.
-fn draw_streams(params: &Params, history: &IncidentHistory, diagram: &mut Diagram<'_>) {
-    let (now_us, width) = (diagram.now_us(), if diagram.is_wide() { 11.0 } else { 7.0 });
-    for (&(caller, callee), calls) in &history.calls {
+/// Draws the paths that requests have recently taken: as streams, or in red dashes while their calls fail. A stream
+/// that carries all the requests of its tier is `max_width` pixels wide.
+fn draw_streams(params: &Params, history: &IncidentHistory, diagram: &mut Diagram<'_>, max_width: f32) {
+    let now_us = diagram.now_us();
+    let since_us = now_us.saturating_sub(linger_us(params));
+    let mut failing = Vec::new();
+    for (&(caller, callee), calls) in history.calls.iter().filter(|(_, calls)| calls.sent_us >= since_us) {
         let timeout_us = match caller {
             _ if caller.is_client() => params.customer_timeout_us(),
             BALANCER_ID => 2 * params.call_us,
             _ => params.call_us,
         };
-        let style = match calls.unanswered_since_us {
-            _ if now_us > calls.sent_us + linger_us(params) => continue,
-            Some(since_us) if now_us >= since_us + timeout_us => {
-                Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0)
-            }
-            _ => Style::stroke(TRAFFIC.fill(), width),
-        };
-        diagram.styled_link(caller, callee, style);
+        if calls.unanswered_since_us.is_some_and(|since_us| now_us >= since_us + timeout_us) {
+            failing.push((caller, callee));
+        } else {
+            let width = 4.0 + (max_width - 4.0) * history.share((caller, callee), since_us);
+            diagram.stream(caller, callee, width, TRAFFIC.fill());
+        }
+    }
+    // These come last, so that no stream covers them.
+    for (caller, callee) in failing {
+        diagram.styled_link(caller, callee, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
+        diagram.mark_unanswered(caller, callee);
     }
 }

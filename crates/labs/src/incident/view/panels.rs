@@ -1,14 +1,16 @@
-//! The panels around the request flow: the monitor's four stages, the replica counts and the request chart.
+//! The panels around the request flow: the customers, the monitor's four stages, the replica counts and the request
+//! chart.
 
 use faultscope_framework::lab::diagram::{
     Chart, Diagram, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState, font,
 };
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_protocol::incident::{IncidentMilestones, MONITOR_ID, Params, Service};
+use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Params, Service};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 
-use super::TRAFFIC;
 use super::history::{BUCKET_US, IncidentHistory};
+use super::layout::Layout;
+use super::{RETRY, TRAFFIC};
 use crate::incident::{World, query, strings};
 
 /// The time that the request chart spans, in microseconds.
@@ -34,7 +36,7 @@ fn durations_so_far(incident: &IncidentMilestones, now_us: u64) -> Vec<u64> {
 ///
 /// The fault happened at an unknown time after the last healthy check, so the first stage and the total are upper
 /// bounds.
-pub(super) fn draw_monitor(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+pub(super) fn draw_monitor(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>, rect: Rect) {
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut style = NodeStyle { icon: Some(Icon::Eye), ..diagram.node_style(MONITOR_ID, NodeShape::Box) };
     let Some(monitor) = query::monitor(world) else {
@@ -57,21 +59,83 @@ pub(super) fn draw_monitor(world: World<'_>, diagram: &mut Diagram<'_>, rect: Re
     if let Some(summary) = summary.filter(|(text, _)| font::BODY.width_of(text) + 110.0 <= rect.width) {
         (style.status, style.status_tint) = summary;
     }
-    let inside = diagram.node(MONITOR_ID, rect, &style).centered(rect.width, 46.0);
+    let inside = diagram.node(MONITOR_ID, rect, &style).centered(rect.width, 60.0);
     let current = (incident.is_open() || is_detecting).then(|| durations.len() - 1);
     let mut widgets = diagram.widgets(MONITOR_ID);
     for (index, name) in
         [strings::DETECT, strings::LOCATE, strings::RECOVER, strings::RESTORE].iter().enumerate()
     {
         let mut column = inside.column(index, 4, 4.0);
-        let label = column.take_bottom((column.height - 22.0).min(19.0));
         let progress = durations.get(index).map(|_| usize::from(current != Some(index)));
-        widgets.phases(column, &[name.get(lang)], progress);
-        if let Some(duration_us) = durations.get(index) {
-            let time = format!("{}{}", if index == 0 { "≤ " } else { "" }, format_duration(*duration_us));
-            widgets.value(label, &time, font::BODY.size, Anchor::Start, ColorToken::InkSoft);
+        widgets.phases(
+            column.take_top(if column.height >= 38.0 { 22.0 } else { 19.0 }),
+            &[name.get(lang)],
+            progress,
+        );
+        let Some(duration_us) = durations.get(index) else { continue };
+        let mut line = column.take_top(18.0);
+        let time = format!("{}{}", if index == 0 { "≤ " } else { "" }, format_duration(*duration_us));
+        let used = widgets.value(line, &time, font::BODY.size, Anchor::Start, ColorToken::InkSoft);
+        line.take_left(used.max(48.0) + 4.0);
+        if index == 0 && f64::from(params.hold) * 12.0 + 6.0 <= line.width {
+            let failed = if is_detecting { monitor.bad_checks } else { params.hold };
+            let vote = |check| Vote {
+                state: if check < failed { VoteState::No } else { VoteState::Missing },
+                ..Vote::default()
+            };
+            widgets.tally(
+                line.inset(0.0, 2.0),
+                &(0..params.hold).map(vote).collect::<Vec<_>>(),
+                params.hold as usize,
+            );
+        }
+        let finding = match (index, incident.host) {
+            _ if progress != Some(1) => continue,
+            (0, _) => strings::ALERT_FIRED.get(lang).to_owned(),
+            (1, Some(host)) => strings::BLAMES.fill(lang, &[("host", &host.to_string())]),
+            (1, None) => strings::OPERATOR_ACTED.get(lang).to_owned(),
+            (2, _) => strings::NO_CALLS_FAIL.get(lang).to_owned(),
+            _ => strings::ALL_READY.get(lang).to_owned(),
+        };
+        let place = if column.height >= 13.0 { column } else { line };
+        if index > 0 || column.height >= 13.0 {
+            widgets.first_fitting(place, &[&finding], font::CAPTION, ColorToken::InkSoft);
         }
     }
+}
+
+/// Draws the customers, and the outcomes of their purchases.
+pub(super) fn draw_customers(
+    world: World<'_>,
+    history: &IncidentHistory,
+    diagram: &mut Diagram<'_>,
+    layout: &Layout,
+) {
+    let customers = || world.clients().filter(|node| node.role() != CONSOLE);
+    for (index, node) in customers().enumerate() {
+        let cell = layout.customers.row(index, customers().count(), 1.0);
+        let cell = cell.centered(cell.width, if layout.is_landscape { 58.0 } else { 26.0 });
+        diagram.captioned_disc(node.id, cell, &diagram.node_style(node.id, NodeShape::Disc));
+    }
+    let (lang, mut rect) = (diagram.lang(), layout.purchases);
+    let mut widgets = diagram.widgets(None);
+    widgets.text(
+        rect.take_top(14.0),
+        strings::PURCHASES.get(lang),
+        font::CAPTION.bold(),
+        ColorToken::InkSoft,
+    );
+    let mut counts = rect.take_top(if layout.is_landscape { 18.0 } else { 34.0 });
+    let (ok, failed) = query::purchases(world);
+    let failed_style =
+        if failed > 0 { (font::BODY.bold(), ColorToken::Danger) } else { (font::BODY, ColorToken::InkSoft) };
+    for (text, count, (font, color)) in
+        [(strings::SUCCEEDED, ok, (font::BODY, ColorToken::InkSoft)), (strings::FAILED, failed, failed_style)]
+    {
+        let cell = if layout.is_landscape { counts.take_left(92.0) } else { counts.take_top(17.0) };
+        widgets.text(cell, &text.fill(lang, &[("count", &count.to_string())]), font, color);
+    }
+    widgets.outcomes(Rect { width: rect.width.min(180.0), ..rect }, history.purchases);
 }
 
 /// Draws the replicas of each service that actually respond, against the desired number.
@@ -108,8 +172,8 @@ pub(super) fn draw_replicas(world: World<'_>, params: &Params, diagram: &mut Dia
             font::BODY.bold(),
             ColorToken::Ink,
         );
-        if row.width >= 100.0 {
-            let used = widgets.tally(Rect { width: row.width - 56.0, ..row }, &votes, desired);
+        if row.width >= 90.0 {
+            let used = widgets.tally(Rect { width: row.width - 50.0, ..row }, &votes, desired);
             row.take_left(used + 4.0);
         }
         widgets.text(
@@ -134,7 +198,7 @@ pub(super) fn draw_requests(history: &IncidentHistory, diagram: &mut Diagram<'_>
     });
     let series = [
         Series { label: strings::SERIES_OK.get(lang), tint: TRAFFIC, points: &points[0] },
-        Series { label: strings::SERIES_RETRIED.get(lang), tint: Tint::owner(1), points: &points[1] },
+        Series { label: strings::SERIES_RETRIED.get(lang), tint: RETRY, points: &points[1] },
         Series { label: strings::SERIES_FAILED.get(lang), tint: Tint::Danger, points: &points[2] },
     ];
     let title = strings::REQUESTS_PER_SECOND.get(lang);

@@ -6,7 +6,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::incident::{IncidentNode, ReplicaPhase, Service};
-use faultscope_scene::{Scene, Shape, out_of_view};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Scene, Segment, Shape, out_of_view};
 
 fn play(spec: &str, until_us: u64) -> Session {
     let mut session = faultscope_labs::open(spec).expect("the run spec should open");
@@ -56,6 +56,50 @@ fn counts_match_the_nodes() {
             }
         }
     }
+}
+
+/// Replicas move to the spare hosts, so that most pairs of hosts exchange requests at some time.
+#[test]
+fn streams_never_pass_behind_a_node() {
+    for settings in ["", ";redundancy=3;stocks=1;without=spread"] {
+        let spec = format!(
+            "incident:whole;r1;s1;clients=3{settings};@300000crash.n3;@2000000crash.n7;@2100000restart.n3"
+        );
+        let mut session = play(&spec, 4_000_000);
+        for at_us in [3_900_000, 1_900_000, 290_000] {
+            session.seek_time(at_us);
+            for size in [(860.0, 520.0), (870.0, 400.0), (656.0, 330.0), (390.0, 400.0), (344.0, 320.0)] {
+                let scene = draw(&session, false, size, Lang::En);
+                let nodes = session.world().nodes();
+                let bodies: Vec<_> =
+                    nodes.filter_map(|node| scene.body_of(HitTarget::Node(node.id.code()))).collect();
+                let mut streams = 0;
+                for mark in scene.layer(Layer::Links) {
+                    let Shape::Path(path) = &mark.shape else { continue };
+                    let [Segment::Move(a), Segment::Cubic(b, c, d)] = path[..] else { continue };
+                    streams += 1;
+                    for t in (1..40).map(|step| f64::from(step) / 40.0) {
+                        let [e, f, g] = [a.lerp(b, t), b.lerp(c, t), c.lerp(d, t)];
+                        let at = e.lerp(f, t).lerp(f.lerp(g, t), t);
+                        let is_hidden = bodies.iter().any(|body| body.inflated(-1.0).contains(at));
+                        assert!(!is_hidden, "{} at {at_us} µs of {spec}, {size:?}", mark.hit_target);
+                    }
+                }
+                assert!(streams >= 5, "{streams}");
+            }
+        }
+    }
+}
+
+/// The crashed shop's last call to a stock replica is never answered, but that replica is not at fault.
+#[test]
+fn only_calls_to_the_crashed_host_are_marked_as_failing() {
+    let spec = "incident:whole;r1;s1;clients=3;think_us=1000-8000;latency_us=7000-9000;@600000crash.n3";
+    let scene = draw(&play(spec, 900_000), false, (860.0, 520.0), Lang::En);
+    let failing =
+        scene.layer(Layer::Links).iter().filter(|mark| mark.style.stroke == Some(ColorToken::Danger));
+    let [balancer, shop] = [1, 3].map(|number| NodeId::server(number).code());
+    assert_eq!(failing.map(|mark| mark.hit_target).collect::<Vec<_>>(), [HitTarget::Link(balancer, shop)]);
 }
 
 /// While nothing reaches the console, its dashboard is the same whatever has failed.
