@@ -23,6 +23,8 @@ pub(in crate::failover) struct History {
     pub(super) lost_count: u64,
     /// The most recent of those writes.
     pub(super) lost: Vec<Write>,
+    /// The end of the active site's log when it took over, after which the lost writes are missing.
+    pub(super) takeover_lsn: u64,
 }
 
 impl History {
@@ -89,6 +91,9 @@ impl faultscope_sim::History<Failover> for History {
         let previous = self.latest.replace(site.view);
         if previous.is_none_or(|view| view.active != site.view.active) || step.kind == StepKind::Restart {
             self.recount(&site.log);
+        }
+        if previous.is_none_or(|view| view.active != site.view.active) {
+            self.takeover_lsn = site.log.end();
         }
     }
 }

@@ -7,24 +7,26 @@ mod appearance;
 mod fields;
 mod history;
 mod recovery;
+mod site;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
+    Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
-use faultscope_protocol::replication::{Log, Record, Write};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status;
+use serde_json::{Map, Value};
 
 use self::appearance::site_name;
 use self::appearance::{client_appearance, in_epoch, site_appearance};
 use self::history::History;
+use self::site::{draw_site, order_chip};
 use super::model::FailoverModel;
 use super::strings::{self, command, timer_name};
 use super::{Node, World, query};
@@ -36,6 +38,10 @@ impl LabView for FailoverModel {
         Formatters::new(strings::message, strings::note, command, strings::reply);
     const STATE: StateFn<Failover> = fields::state;
     const EPOCH_LABEL: fn(u64) -> String = |epoch| format_epoch(epoch as u32);
+
+    fn summary(&self, world: World<'_>, history: &History, _: &Settings) -> Map<String, Value> {
+        recovery::summary(world, history)
+    }
 
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         let id = node.id;
@@ -71,15 +77,25 @@ impl LabView for FailoverModel {
         let mut top = area.take_top(if is_short { 62.0 } else { 84.0 });
         let mut sites = area.take_bottom((area.height - if is_short { 30.0 } else { 56.0 }).min(210.0));
 
-        let witness = top.centered((0.24 * top.width).clamp(112.0, 190.0), 70.0);
+        let count = world.clients().len();
+        let witness_width = (0.24 * top.width).clamp(112.0, 190.0);
+        // A single client is in the middle, where its wire can swing from one site to the other.
+        let is_centered = count == 1 && is_wide;
+        let witness = if is_centered {
+            Rect { x: top.right() - witness_width, width: witness_width, ..top }
+        } else {
+            top
+        };
+        let witness = witness.centered(witness_width, 76.0);
         draw_witness(world, diagram, witness);
         let side_width = (witness.x - top.x - if is_wide { 110.0 } else { 8.0 }).min(260.0);
+        let middle = top.centered(150.0, top.height);
         let sides = [top.take_left(side_width), top.take_right(side_width)];
-        let count = world.clients().len();
         for (index, client) in world.clients().enumerate() {
             let (side, on_side) =
                 if index.is_multiple_of(2) { (sides[0], count.div_ceil(2)) } else { (sides[1], count / 2) };
-            draw_client(diagram, client, side.column(index / 2, on_side, 6.0).centered(176.0, side.height));
+            let rect = side.column(index / 2, on_side, 6.0).centered(176.0, side.height);
+            draw_client(world, diagram, client, if is_centered { middle } else { rect });
         }
 
         let width = (sites.width - (0.19 * sites.width).clamp(26.0, 170.0)) / 2.0;
@@ -89,6 +105,7 @@ impl LabView for FailoverModel {
             if let Some(node) = world.node(id) {
                 draw_site(world, history, diagram, node, rect);
                 diagram.link(id, WITNESS_ID);
+                route_to_site(world, diagram, id, is_centered);
             }
         }
         draw_replication(world, diagram, wan);
@@ -161,14 +178,46 @@ impl LabView for FailoverModel {
     }
 }
 
+/// Sets the paths from the clients and the witness to the top of a site, clear of the data centre's title.
+fn route_to_site(world: World<'_>, diagram: &mut Diagram<'_>, site: NodeId, is_centered: bool) {
+    let Some(target) = diagram.placement(site).map(|placement| placement.bounds) else { return };
+    for id in world.clients().map(|node| node.id).chain([WITNESS_ID]) {
+        let Some(source) = diagram.placement(id).map(|placement| placement.bounds) else { continue };
+        let left = (target.x + 76.0).min(target.center().x + 10.0);
+        let x = source.center().x.clamp(left, (target.right() - 44.0).max(left));
+        let path = if is_centered && id.is_client() {
+            let start = source.at(if site == SITES[0] { 0.0 } else { 1.0 }, 0.6);
+            let end = target.at(if site == SITES[0] { 0.5 } else { 0.36 }, 0.0);
+            let corner = Point::new(end.x, start.y);
+            [start, start.lerp(corner, 0.7), end.lerp(corner, 0.7), end]
+        } else {
+            let start = source.at(if site == SITES[0] { 0.35 } else { 0.65 }, 1.0);
+            let y = start.y.midpoint(target.y);
+            [start, Point::new(start.x, y), Point::new(x, y), Point::new(x, target.y)]
+        };
+        diagram.route(id, site, path);
+    }
+}
+
+/// Draws how much of a node's timer has elapsed, if it is running.
+fn draw_timer(widgets: WidgetPainter<'_>, rect: Rect, node: Node<'_>, name: &str, now_us: u64) {
+    let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == name) else { return };
+    let total_us = timer.fires_us.saturating_sub(timer.set_us).max(1);
+    let elapsed = now_us.saturating_sub(timer.set_us).min(total_us) as f64 / total_us as f64;
+    widgets.exact().bar(rect.centered(rect.width, 5.0), elapsed, 0.0, Tint::Warn);
+}
+
 fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     let style = diagram.node_style(WITNESS_ID, NodeShape::Box);
     let style = NodeStyle { icon: Some(Icon::Eye), status: String::new(), ..style };
     let mut inside = diagram.node(WITNESS_ID, rect, &style);
     let Some(node) = world.node(WITNESS_ID) else { return };
     let Some(Failover::Witness(witness)) = node.machine() else { return };
-    let lang = diagram.lang();
+    let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let site = site_name(witness.view.active, lang);
+    if inside.height >= 34.0 {
+        draw_timer(diagram.widgets(WITNESS_ID), inside.take_bottom(6.0), node, timer_name::DECISION, now_us);
+    }
     let mut widgets = diagram.widgets(WITNESS_ID);
     let line_height = (inside.height / 2.0).max(13.0);
     widgets.text(
@@ -186,7 +235,7 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
     widgets.text(inside, &text, font::CAPTION, color);
 }
 
-fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
+fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     let order = std::mem::take(&mut style.status);
     if rect.width < 90.0 {
@@ -194,9 +243,21 @@ fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     }
     let mut inside = diagram.node(node.id, rect, &style);
     let Some(Failover::Client(client)) = node.machine() else { return };
+    let is_down = client.site.and_then(|site| world.node(site)).is_some_and(|site| site.status != Status::Up);
     if let Some(site) = client.site {
-        let line = Style::stroke(ColorToken::Control, 2.0);
-        diagram.styled_link(node.id, site, if client.is_fresh { line } else { line.dashed(3.0, 4.0) });
+        if is_down {
+            diagram.styled_link(node.id, site, Style::stroke(ColorToken::Danger, 3.0).dashed(6.0, 4.0));
+            diagram.mark_unanswered(node.id, site);
+        } else {
+            // The wire has the colour of the orders that the site at its end accepts.
+            let epoch = world.node(site).and_then(query::site_of).map_or(0, |site| site.view.epoch);
+            diagram.stream(
+                node.id,
+                site,
+                if client.is_fresh { 10.0 } else { 4.0 },
+                Tint::Epoch(epoch.into()).fill(),
+            );
+        }
     }
     let (lang, now_us) = (diagram.lang(), diagram.now_us());
     let mut widgets = diagram.widgets(node.id);
@@ -209,7 +270,12 @@ fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
     let name = site_name(site, lang);
     let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
     let choices = [&*cached.fill(lang, &[("site", &name)]), &format!("→ {name}"), &name];
-    widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, ColorToken::InkSoft);
+    widgets.first_fitting(
+        inside.take_top(line_height),
+        &choices,
+        font::CAPTION,
+        if is_down { ColorToken::Danger } else { ColorToken::InkSoft },
+    );
     if let Some(timer) = node.timers().find(|timer| node.timer_name(timer) == timer_name::TTL) {
         let left = timer.fires_us.saturating_sub(now_us) as f64
             / timer.fires_us.saturating_sub(timer.set_us).max(1) as f64;
@@ -217,111 +283,7 @@ fn draw_client(diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
             widgets.text(inside.take_left(28.0), "TTL", font::CAPTION, ColorToken::InkSoft);
         }
         let bar = Rect::new(inside.x, inside.center().y - 0.5, inside.width, 4.0);
-        widgets.bar(bar, left, 0.0, Tint::Neutral);
-    }
-}
-
-fn draw_site(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, rect: Rect) {
-    let lang = diagram.lang();
-    let title = if rect.height >= 140.0 { strings::DATA_CENTRE.get(lang) } else { "" };
-    let mut zone = diagram.widgets(None).zone(rect, title, Tint::Neutral);
-    zone.take_top(if title.is_empty() { 0.0 } else { 4.0 });
-    let mut style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
-    let summary = FailoverModel.appearance(world, node, lang);
-    let is_split = query::is_split_brain(world);
-    (style.status, style.status_tint) = (summary.role, if is_split { Tint::Danger } else { Tint::Neutral });
-    if is_split {
-        style.tint = Tint::Danger;
-    }
-    if zone.width < 190.0 {
-        style.icon = None;
-    }
-    let mut inside = diagram.node(node.id, zone, &style);
-    let (Some(log), Some(peer)) = (query::log_of(node), world.node(query::peer_of(node.id))) else { return };
-    let peer_log = query::log_of(peer);
-    let shows_losses = !diagram.options.is_question_open;
-    let is_active = query::active_site(world).is_some_and(|(id, _)| id == node.id);
-    let mut widgets = diagram.widgets(node.id);
-    let line = inside.take_bottom(if inside.height >= 66.0 { 18.0 } else { 14.0 });
-    if node.status == Status::Up {
-        widgets.text(line, &summary.remark, font::CAPTION, Tint::from(summary.severity).text());
-    }
-    let mut block = inside.centered(inside.width, 68.0);
-    let note = block.take_bottom((block.height - 22.0).clamp(0.0, 26.0));
-    let end = log.end().max(peer_log.map_or(0, Log::end));
-    let window = StripWindow::newest(1..end + 1, block.width, cell_width(log, peer_log, block.width));
-    let is_lost =
-        |record: Record| shows_losses && record.write.is_some_and(|write| history.lost.contains(&write));
-    widgets.strip(block, window, &|lsn| {
-        let record = log.get(lsn)?;
-        let chip = order_chip(record.write?, record.epoch);
-        Some(match record.write.is_some_and(|write| history.is_acknowledged(write)) {
-            true if is_lost(record) => chip.with_state(ChipState::Lost),
-            is_acknowledged => chip.pending_if(!is_acknowledged),
-        })
-    });
-    let extent = |test: &dyn Fn(u64, Record) -> bool| {
-        let mut matching =
-            window.indices().filter(|&lsn| log.get(lsn).is_some_and(|record| test(lsn, record)));
-        let first = matching.next()?;
-        Some((window.edge_x(block, first), window.edge_x(block, matching.next_back().unwrap_or(first) + 1)))
-    };
-    let is_at_risk = |lsn: u64, record: Record| {
-        peer_log.and_then(|log| log.get(lsn)) != Some(record)
-            && record.write.is_some_and(|write| history.is_acknowledged(write))
-    };
-    if let Some(extent) = extent(&|_, record| is_lost(record)) {
-        let texts = [strings::LOST_LONG.get(lang), strings::LOST_SHORT.get(lang)];
-        draw_bracket(&mut widgets, note, extent, &texts, ColorToken::Danger);
-    } else if is_active && shows_losses && history.lost_count > 0 {
-        let list = strings::MISSING.fill(lang, &[("orders", &list_orders(history))]);
-        let count = strings::MISSING_COUNT.fill(lang, &[("count", &history.lost_count.to_string())]);
-        widgets.first_fitting(note, &[&list, &count], font::CAPTION.bold(), ColorToken::Danger);
-    } else if let Some(extent) = extent(&is_at_risk) {
-        let texts = [strings::AT_RISK_LONG.get(lang), strings::AT_RISK_SHORT.get(lang)];
-        draw_bracket(&mut widgets, note, extent, &texts, ColorToken::Warn);
-    }
-}
-
-/// Returns a cell width that fits the recent orders of both sites, so that their strips are aligned.
-fn cell_width(log: &Log, peer_log: Option<&Log>, strip_width: f64) -> f64 {
-    let recent = std::iter::once(log).chain(peer_log).flat_map(|log| log.iter().rev().take(12));
-    let widths =
-        recent.filter_map(|(_, record)| record.write).map(|write| font::BODY.width_of(&write.to_string()));
-    widths.fold(if strip_width >= 240.0 { 38.0 } else { 22.0 }, f64::max)
-}
-
-fn order_chip(write: Write, epoch: u32) -> Chip {
-    Chip::new(write.to_string(), Tint::Epoch(epoch.into()))
-}
-
-/// Lists the lost orders, abbreviated if there are more than four.
-fn list_orders(history: &History) -> String {
-    let names: Vec<String> = history.lost.iter().take(4).map(Write::to_string).collect();
-    format!("{}{}", names.join(", "), if history.lost_count > 4 { "…" } else { "" })
-}
-
-/// Draws a bracket under part of a strip, labelled with the first of `texts` that fits.
-fn draw_bracket(
-    widgets: &mut WidgetPainter<'_>,
-    mut row: Rect,
-    (left, right): (f64, f64),
-    texts: &[&str],
-    color: ColorToken,
-) {
-    let bracket = row.take_top((row.height - 13.0).clamp(4.0, 9.0));
-    let bracket = Rect { x: left + 1.5, width: right - left - 3.0, ..bracket };
-    let points = [(0.0, 0.45), (0.0, 0.9), (1.0, 0.9), (1.0, 0.45)].map(|(x, y)| bracket.at(x, y));
-    widgets.pen().polyline(&points, false, Style::stroke(color, 1.5));
-    let font = font::CAPTION.bold().middle();
-    if let Some(text) = texts.iter().find(|text| font.width_of(text) <= row.width) {
-        let width = font.width_of(text);
-        widgets.text(
-            Rect { x: bracket.center().x - width / 2.0, width, ..row }.moved_into(row),
-            text,
-            font,
-            color,
-        );
+        widgets.exact().bar(bar, left, 0.0, Tint::Neutral);
     }
 }
 
@@ -340,6 +302,18 @@ fn draw_replication(world: World<'_>, diagram: &mut Diagram<'_>, mut wan: Rect) 
         true if is_synchronous => (strings::SYNCHRONOUS, ColorToken::InkSoft),
         true => (strings::ASYNCHRONOUS, ColorToken::InkSoft),
     };
+    let sender = query::active_site(world).and_then(|(id, _)| Some((id, diagram.placement(id)?.bounds)));
+    if let Some((id, bounds)) = sender.filter(|_| is_connected && diagram.options.dragged.is_empty()) {
+        let x = if id == one { wan.right() + 7.0 } else { wan.x - 7.0 };
+        let tip = Point::new(x, bounds.center().y);
+        diagram.widgets(None).behind().pen().arrowhead(
+            bounds.center(),
+            tip,
+            10.0,
+            10.0,
+            Style::fill(ColorToken::Control),
+        );
+    }
     let font = if color == ColorToken::Danger { font::TITLE } else { font::CAPTION };
     if wan.width >= 84.0 {
         let label = wan.take_bottom(0.5 * wan.height - 24.0).translated(Point::new(0.0, 2.0));

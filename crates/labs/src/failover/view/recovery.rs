@@ -1,10 +1,12 @@
 //! The cost of the last disaster: the acknowledged orders that were lost, and the outage by phase.
 
 use faultscope_framework::lab::diagram::{Diagram, font};
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::failover::{FailoverMilestones, Rule, Site};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 use faultscope_sim::Status;
+use serde_json::{Map, Value, json};
 
 use super::history::History;
 use crate::failover::{Node, World, query, strings};
@@ -56,9 +58,19 @@ fn current_outage(world: World<'_>, node: Node<'_>, site: &Site) -> Option<Failo
     (site.outage.detected_us > 0).then_some(site.outage)
 }
 
-/// Formats a duration, rounded to hundredths of a second.
+/// Rounds a duration in microseconds to hundredths of a second.
+const fn rounded_us(us: u64) -> u64 {
+    us.saturating_add(5_000) / 10_000 * 10_000
+}
+
 fn format_duration(us: u64) -> String {
-    format_seconds(us.saturating_add(5_000) / 10_000 * 10_000)
+    format_seconds(rounded_us(us))
+}
+
+/// Returns the number of lost orders and the length of the outage, as the diagram shows them.
+pub(super) fn summary(world: World<'_>, history: &History) -> Map<String, Value> {
+    let outage_us = recovery(world, world.now_us()).map_or(0, |outage| outage.phases_us.iter().sum());
+    merge_fields([json!({ "lost": history.lost_count, "outage_us": rounded_us(outage_us) })])
 }
 
 pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_>, mut rect: Rect) {

@@ -49,6 +49,15 @@ fn lost_write_is_marked_on_both_sites_only_after_the_takeover() {
 }
 
 #[test]
+fn lost_writes_stay_in_view_while_the_new_active_site_moves_on() {
+    let spec = "failover:active-passive-async;r1;s1;clients=1;@300000cut.n1.n2;@400000crash.z1";
+    let session = session_at(spec, 4_000_000);
+    assert_shows(&session, SITES[0], "a7");
+    assert_shows(&session, SITES[0], "acknowledged, but lost");
+    assert_shows(&session, SITES[1], "a7 missing");
+}
+
+#[test]
 fn recovery_time_grows_until_a_client_is_served() {
     // Returns the duration shown for each phase so far, and whether the outage is over.
     let recovery_at = |variant: &str, site: &str, at_us: u64| {
