@@ -35,7 +35,7 @@ pub static LAB: Lab = Lab {
     products: experiments::PRODUCTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
-    opening: "mapreduce:mapreduce;r1;s1;jobs=1;pause_us=120000;latency_us=8000-16000",
+    opening: "mapreduce:mapreduce;r1;s1;pause_us=120000;latency_us=8000-16000",
     ..strings::LAB
 };
 
