@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::raft::{Message, Raft, Reply, Value};
+use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
 use faultscope_sim::Status;
 
 use super::log::entry_chip;
@@ -52,13 +52,14 @@ pub(super) fn style(
         | Message::InstallSnapshotReply { term, match_index } => {
             let known = recipient.and_then(|server| server.match_index.get(&from));
             if known.is_some_and(|&known| known < match_index) && !is_repeated(world, (from, to), message) {
-                ticked(strings::ACK, term)
+                // A follower whose responses are lost acknowledges the same entry after every heartbeat.
+                MessageStyle { is_background: world.is_partitioned(from, to), ..ticked(strings::ACK, term) }
             } else {
                 MessageStyle::background()
             }
         }
         Message::AppendEntriesReply { term, .. }
-            if recipient.is_none_or(|server| server.current_term >= term) =>
+            if recipient.is_none_or(|server| server.role == Role::Leader && server.current_term >= term) =>
         {
             localized(strings::LOG_MISMATCH)
         }
