@@ -67,6 +67,8 @@ pub(in crate::paxos) trait DiagramSource {
     fn headline(&self) -> (String, String, Tint);
     /// Returns a proposer's latest ballot and its value.
     fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>);
+    /// Returns whether a proposer still relies on the promises for its latest ballot.
+    fn needs_promises(&self, id: NodeId) -> bool;
     /// Returns the highest ballot that an acceptor has promised.
     fn promise(&self, id: NodeId) -> Option<Ballot>;
     /// Returns what an acceptor has accepted or a learner has learned.
@@ -185,6 +187,9 @@ fn draw_proposer(
         (strings::PHASE_1, strings::PROMISES, progress.map(|progress| &progress.promised)),
         (strings::PHASE_2, strings::ACCEPTS, progress.map(|progress| &progress.accepted)),
     ];
+    let relied_on = progress.filter(|_| view.needs_promises(id)).map(|progress| progress.ballot);
+    let is_superseded =
+        |acceptor: NodeId| relied_on.is_some_and(|ballot| view.promise(acceptor) > Some(ballot));
     let (lang, is_hidden) = (diagram.lang(), diagram.options.is_question_open);
     let mut widgets = diagram.widgets(id);
     let is_narrow = content.width < 100.0;
@@ -202,7 +207,10 @@ fn draw_proposer(
         }
         let labels = [phase.get(lang), if index == 0 { "1" } else { "2" }];
         widgets.first_fitting(label, &labels, font::CAPTION.bold(), ColorToken::Ink);
-        let vote = |voter: &NodeId| Vote { label: voter.to_string(), state: VoteState::Yes, tint };
+        let vote = |&voter: &NodeId| {
+            let state = if index == 0 && is_superseded(voter) { VoteState::No } else { VoteState::Yes };
+            Vote { label: voter.to_string(), state, tint }
+        };
         let mut votes: Vec<Vote> = voters.into_iter().flatten().map(vote).collect();
         votes.resize(acceptors, Vote::default());
         widgets.tally(row, &votes, if is_hidden { 0 } else { acceptors / 2 + 1 });

@@ -209,6 +209,10 @@ impl DiagramSource for PaxosDiagramSource<'_> {
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
     }
 
+    fn needs_promises(&self, id: NodeId) -> bool {
+        self.learned(id).is_none()
+    }
+
     fn promise(&self, id: NodeId) -> Option<Ballot> {
         self.slot(id).map(|slot| slot.promised)
     }

@@ -2,8 +2,11 @@
 
 use faultscope_core::NodeId;
 use faultscope_labs::paxos::LAB;
+use faultscope_scene::{HitTarget, Icon, Shape};
 
-use crate::testing::{assert_shows, counterexample, session_at, visit_forwards_and_backwards};
+use crate::testing::{
+    assert_shows, counterexample, desktop_diagram, session_at, visit_forwards_and_backwards,
+};
 
 const FAULTS: &str = "clients=1;@100000crash.n3;@200000restart.n3;@250000cut.n5;@400000heal";
 
@@ -49,4 +52,16 @@ fn wrongly_learned_values_are_marked() {
         NodeId::server(1),
         "wrong",
     );
+}
+
+#[test]
+fn a_replaced_leader_has_its_promises_crossed_out() {
+    let spec = "paxos:multi;r1;s1;clients=0;@100000cut.n1";
+    for (at_us, proposer, crosses) in [(90_000, 1, 0), (1_000_000, 1, 3), (1_000_000, 2, 0)] {
+        let scene = desktop_diagram(&session_at(spec, at_us));
+        let marks =
+            scene.marks().filter(|mark| mark.hit_target == HitTarget::Node(NodeId::server(proposer).code()));
+        let count = marks.filter(|mark| matches!(mark.shape, Shape::Glyph { icon: Icon::Cross, .. })).count();
+        assert_eq!(count, crosses, "n{proposer} at {at_us} µs");
+    }
 }
