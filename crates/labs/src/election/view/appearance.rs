@@ -67,7 +67,10 @@ pub(super) fn candidate_appearance(
         }
         (CandidatePhase::Listing | CandidatePhase::Following, _) => warning(strings::CHECKING),
     };
+    // ZooKeeper's recipe has no followers: whoever waits in the queue is still a candidate.
+    let role = if base.outline == Outline::Thick { strings::LEADER } else { strings::CANDIDATE };
     NodeAppearance {
+        role: role.get(lang).to_owned(),
         remark,
         severity,
         remark_is_input: true,

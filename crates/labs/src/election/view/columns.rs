@@ -77,14 +77,7 @@ fn draw_column(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     widgets.first_fitting(status, &[&style.status, &brief], font::CAPTION.middle(), style.status_tint.text());
     if number.is_some() {
         // The large label is the random number, so add the id, for which the header may have had no space.
-        if font::TITLE.width_of(&style.name) <= rect.width - 8.0 {
-            widgets.text(
-                inside.take_bottom(15.0),
-                &node.id.to_string(),
-                font::TITLE.middle(),
-                ColorToken::Ink,
-            );
-        }
+        widgets.text(inside.take_bottom(15.0), &node.id.to_string(), font::TITLE.middle(), ColorToken::Ink);
     } else if let Some(view) = view.filter(|view| view.epoch > 0 && inside.height >= 24.0) {
         let epoch = strings::EPOCH.fill(lang, &[("epoch", &view.epoch.to_string())]);
         let row = text_row(inside.take_bottom(15.0));

@@ -118,7 +118,8 @@ impl LabView for ElectionModel {
         let named = MessageStyle::labeled(faultscope_core::Message::name(message));
         let owned = |label: String, owner: NodeId| Chip::new(label, own_tint(world, owner));
         match *message {
-            Message::Number { value } => named.with_payload(owned(value.to_string(), from)),
+            // Every node broadcasts at once, so labels would cover the columns.
+            Message::Number { value } => MessageStyle::default().with_payload(owned(value.to_string(), from)),
             Message::Election { id, .. }
                 if world.params().is_some_and(|params| params.variant == Algorithm::Ring) =>
             {

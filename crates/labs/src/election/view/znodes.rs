@@ -46,7 +46,10 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
     let height = area.height;
     let head =
         service.draw(diagram, area.take_top((0.42 * height).clamp(108.0, 180.0)).centered(760.0, height));
-    if let Some(first) = service.state.and_then(|state| queue(state, PARENT_PATH).into_iter().next()) {
+    let leads = |node: Node<'_>| leader_view(node).is_some_and(|view| view.is_leader);
+    // The first znode can outlive its owner's leadership.
+    let first = service.state.and_then(|state| queue(state, PARENT_PATH).into_iter().next());
+    if let Some(first) = first.filter(|first| world.node(first.owner).is_some_and(leads)) {
         let style = NodeStyle {
             outline: Outline::Thick,
             tint: common::own_tint(world, first.owner),
@@ -58,7 +61,6 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, mut area: Rect) 
     let count = participants(world).count();
     if area.width < MIN_PITCH * count as f64 {
         area.take_top(0.2 * area.height);
-        let leads = |node: Node<'_>| leader_view(node).is_some_and(|view| view.is_leader);
         let tint =
             |node: Node<'_>| if leads(node) { common::own_tint(world, node.id) } else { Tint::Neutral };
         return common::draw_as_discs(world, diagram, area, &tint);
