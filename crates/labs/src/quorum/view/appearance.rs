@@ -3,7 +3,7 @@
 use faultscope_core::{NodeId, Outcome};
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::quorum::{Client, MAX_KEYS, dominates};
+use faultscope_protocol::quorum::{Client, MAX_KEYS, Rule, dominates};
 
 use super::{epoch_label, newest_epoch};
 use crate::quorum::query::{self, Store, storage};
@@ -15,11 +15,16 @@ pub(super) fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -
     let Some((store, hints)) = storage(node) else { return NodeAppearance::default() };
     let first = store.iter().next();
     let epoch = first.map_or(0, |(_, records)| newest_epoch(records));
-    let stale: Vec<String> = stale_keys(world, node.id, store).map(|key| format!("k{key}")).collect();
-    let (remark, severity) = match &stale[..] {
+    let missing = missing_versions(world, node.id, store);
+    let (remark, severity) = match missing[..] {
         _ if !hints.is_empty() => (strings::HOLDS_HINT.get(lang).to_owned(), Severity::Normal),
         [] => (String::new(), Severity::Normal),
-        [key] if store.len() > 1 => (strings::STALE_KEY.fill(lang, &[("key", key)]), Severity::Warn),
+        _ if missing.iter().all(|&(_, is_stale)| !is_stale) => {
+            (strings::DIVERGED.get(lang).to_owned(), Severity::Warn)
+        }
+        [(key, _)] if store.len() > 1 => {
+            (strings::STALE_KEY.fill(lang, &[("key", &format!("k{key}"))]), Severity::Warn)
+        }
         _ => (strings::STALE.get(lang).to_owned(), Severity::Warn),
     };
     NodeAppearance {
@@ -33,14 +38,20 @@ pub(super) fn replica_appearance(world: World<'_>, node: Node<'_>, lang: Lang) -
     }
 }
 
-/// Returns the keys of `store` for which another replica has a version that this one lacks.
-fn stale_keys(world: World<'_>, id: NodeId, store: &Store) -> impl Iterator<Item = u8> {
-    (1..=MAX_KEYS).filter(move |key| {
-        let replicas = || query::replicas(world, *key);
-        let mut others = replicas().filter_map(|other| storage(world.node(other)?)?.0.get(key));
-        replicas().any(|replica| replica == id)
-            && others.any(|newer| store.get(key).is_none_or(|own| !dominates(own, newer)))
-    })
+/// Returns each key for which another replica has a version that this one lacks, and whether this replica is
+/// stale, as opposed to holding a concurrent version.
+fn missing_versions(world: World<'_>, id: NodeId, store: &Store) -> Vec<(u8, bool)> {
+    // Without tombstones, a replica that lacks a key may be the one that is up to date.
+    let has_tombstones = world.params().is_some_and(|params| params.is_enabled(Rule::Tombstone));
+    let compare = |key: u8| {
+        let replicas = || query::replicas(world, key);
+        replicas().find(|&replica| replica == id)?;
+        let mut others = replicas().filter_map(|other| storage(world.node(other)?)?.0.get(&key));
+        let Some(own) = store.get(&key) else { return others.next().map(|_| (key, has_tombstones)) };
+        let unknown = others.filter(|other| !dominates(own, other));
+        Some((key, unknown.map(|other| dominates(other, own)).max()?))
+    };
+    (1..=MAX_KEYS).filter_map(compare).collect()
 }
 
 pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {

@@ -60,6 +60,7 @@ pub(in crate::quorum) struct QuorumHistory {
 impl QuorumHistory {
     fn record_client(&mut self, id: NodeId, call: Option<&Operation>, step: Step<'_>) {
         if let Some(request) = self.requests.get_mut(&id) {
+            let old_phase = request.operation.phase;
             let has_grown = !request.is_closed && request.record_response(call, step);
             if let Some(reply) = step.reply().filter(|_| step.op == Some(request.operation.op)) {
                 (request.reply, request.replied_us) = (Some(reply.clone()), Some(step.at_us));
@@ -69,7 +70,9 @@ impl QuorumHistory {
             if has_grown && is_write && request.is_closed {
                 merge(self.acknowledged.entry(operation.command.key()).or_default(), &operation.records);
             }
-            if has_grown && (!is_write || !operation.stored.is_empty()) {
+            // A write replaces the previous one's outline as soon as it sends its value.
+            let has_sent_value = operation.phase != old_phase;
+            if has_grown && (!is_write || has_sent_value || !operation.stored.is_empty()) {
                 let quorum = QuorumSet::new(id, operation, is_write);
                 self.show(quorum, is_write);
             }

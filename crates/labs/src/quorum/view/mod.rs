@@ -120,7 +120,8 @@ impl LabView for QuorumModel {
             Message::Hash { branch: Subtree::ROOT, .. } if !has_tree => MessageStyle::background(),
             Message::Get { key, .. } => name.with_payload(Chip::new(format!("k{key}?"), Tint::Neutral)),
             Message::Hash { branch, .. } => name.with_payload(Chip::new(branch.to_string(), Tint::Neutral)),
-            Message::Stored { .. } | Message::Taken { .. } => labeled(strings::ACK),
+            Message::Stored { .. } => labeled(strings::ACK),
+            Message::Taken { .. } => MessageStyle::background(),
             Message::Found { records, .. } => carrying(MessageStyle::default(), records),
             Message::Put { records, .. }
             | Message::Repair { records, .. }
@@ -186,25 +187,33 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     let is_complete = |quorum: Option<&QuorumSet>, size: u8| {
         quorum.is_some_and(|quorum| quorum.members.len() >= usize::from(size))
     };
-    let is_disjoint = is_complete(write, params.write_quorum)
-        && is_complete(read, params.read_quorum)
-        && !rects.iter().any(|&(id, _)| contains(write, id) && contains(read, id));
+    let are_complete = is_complete(write, params.write_quorum) && is_complete(read, params.read_quorum);
+    let is_in_both = |id| are_complete && contains(write, id) && contains(read, id);
+    let is_disjoint = are_complete && !rects.iter().any(|&(id, _)| is_in_both(id));
     let margin = (gap / 2.0 - 1.0).min(9.0);
+    let lang = diagram.lang();
+    // Servers are called a quorum only once there are enough of them.
+    let labels = |quorum: &QuorumSet, letter: &str, size: u8, [complete, partial]: [LocalizedText; 2]| {
+        let count = quorum.members.len();
+        let values = [("count", &*count.to_string()), ("size", &size.to_string())];
+        match count < usize::from(size) {
+            true => [partial.fill(lang, &values), format!("{count}/{size}")],
+            false => [complete.fill(lang, &values), format!("{letter} = {size}")],
+        }
+    };
     if let Some(write) = write {
-        let size = params.write_quorum.to_string();
-        let labels = [strings::WRITE_QUORUM.fill(diagram.lang(), &[("size", &size)]), format!("W = {size}")];
+        let labels = labels(write, "W", params.write_quorum, [strings::WRITE_QUORUM, strings::PARTIAL_WRITE]);
         draw_quorum(diagram, write, &rects, margin, &labels, Tint::Epoch(write.epoch));
     }
     if let Some(read) = read {
-        let size = params.read_quorum.to_string();
         let text = if is_disjoint { strings::NO_OVERLAP } else { strings::READ_QUORUM };
-        let labels = [text.fill(diagram.lang(), &[("size", &size)]), format!("R = {size}")];
+        let labels = labels(read, "R", params.read_quorum, [text, strings::PARTIAL_READ]);
         let tint = if is_disjoint { Tint::Danger } else { Tint::Neutral };
         draw_quorum(diagram, read, &rects, margin, &labels, tint);
     }
     for (node, &(id, rect)) in world.servers().zip(&rects) {
         let mut style = diagram.node_style(id, NodeShape::Cylinder);
-        if let Some(write) = write.filter(|_| contains(write, id) && contains(read, id)) {
+        if let Some(write) = write.filter(|_| is_in_both(id)) {
             let fill = Style::fill(Tint::Epoch(write.epoch).fill());
             diagram.widgets(None).behind().pen().rect(rect.inflated(margin - 1.0), 8.0, fill);
             diagram.localize(strings::IN_BOTH).clone_into(&mut style.status);
