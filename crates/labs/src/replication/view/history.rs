@@ -19,6 +19,8 @@ pub(in crate::replication) struct ReplicationHistory {
     pub(super) acknowledged: Vec<(u64, Write)>,
     /// The acknowledged writes that a later primary lacked, oldest first.
     pub(in crate::replication) lost: Vec<Write>,
+    /// The number of lost writes, including those that `lost` no longer lists.
+    pub(super) lost_count: u64,
     /// The epoch and id of the most recently promoted primary, even if it is now down.
     pub(super) primary: Option<(u32, NodeId)>,
     /// The epoch and first LSN of each server's last period as primary.
@@ -42,7 +44,10 @@ impl ReplicationHistory {
         let Some(log) = self.primary.and_then(|(_, id)| query::stored_log(world.node(id)?)) else { return };
         let is_lost =
             |&mut (lsn, write): &mut (u64, Write)| !has_write_at(log, lsn, write) && !log.contains(write);
-        self.lost.extend(self.acknowledged.extract_if(first.., is_lost).map(|(_, write)| write));
+        for (_, write) in self.acknowledged.extract_if(first.., is_lost) {
+            self.lost.push(write);
+            self.lost_count += 1;
+        }
         self.lost.drain(..self.lost.len().saturating_sub(MAX_LOST));
     }
 }

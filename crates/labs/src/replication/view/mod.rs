@@ -20,6 +20,7 @@ use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status;
+use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
 use self::history::ReplicationHistory;
@@ -113,7 +114,10 @@ impl LabView for ReplicationModel {
                 labeled(text)
                     .with_payload(Chip::new(strings::format_batch(records), Tint::Epoch(epoch.into())))
             }
-            Message::Ack { flushed, applied, .. } if flushed > applied => {
+            // A confirmation matters only if the primary waits for it.
+            Message::Ack { flushed, applied, .. }
+                if flushed > applied && world.params().is_some_and(|params| params.wait_for > 0) =>
+            {
                 MessageStyle::labeled(strings::FLUSHED_TO.fill(lang, &[("lsn", &flushed.to_string())]))
             }
             Message::Ask { .. } => labeled(strings::ASK_POSITION),
@@ -136,6 +140,10 @@ impl LabView for ReplicationModel {
             Control::partition(strings::PARTITION_PRIMARY, &world, side),
             Control::heal(&world),
         ]
+    }
+
+    fn summary(&self, _: World<'_>, history: &ReplicationHistory, _: &Settings) -> Map<String, Value> {
+        Map::from_iter([("lost_writes".to_owned(), history.lost_count.into())])
     }
 
     fn timeline_epoch(&self, world: World<'_>) -> u64 {
@@ -179,7 +187,8 @@ fn draw_servers(world: World<'_>, history: &ReplicationHistory, diagram: &mut Di
     let banner = Rect { y: top - banner.height, ..banner };
     draw_exposure(&servers, &lanes, diagram, banner, Rect { y: top, height: bottom - top, ..track });
     for (&node, mut row) in servers.iter().zip(rows) {
-        draw_server(node, diagram, row.take_left(node_width));
+        diagram.panel(node.id, row);
+        draw_server(node, history, diagram, row.take_left(node_width));
         draw_log(node, &lanes, diagram, row);
     }
 }
@@ -215,9 +224,14 @@ fn draw_exposure(
             widgets.chip(banner.take_right(chip.width()), &chip);
         }
         banner.take_right(6.0);
-        let caption = format!("{}{}", strings::LOST.get(lang), if lost.len() > SHOWN { " …" } else { "" });
-        widgets.text(banner, &caption, font::TITLE.end(), ColorToken::Danger);
-    } else if acknowledged > replicated {
+        let caption = match lost.len() {
+            ..=SHOWN => strings::LOST.get(lang).to_owned(),
+            _ => strings::LOST_COUNT.fill(lang, &[("count", &lanes.history.lost_count.to_string())]),
+        };
+        let width = widgets.text(banner, &caption, font::TITLE.end(), ColorToken::Danger);
+        banner.take_right(width + 12.0);
+    }
+    if acknowledged > replicated {
         let choices = [at_risk.get(lang), strings::AT_RISK_SHORT.get(lang)];
         widgets.first_fitting(banner, &choices, font::BODY.bold().end(), ColorToken::Warn);
     }
@@ -232,13 +246,19 @@ fn common_prefix_end(ours: &Log, theirs: &Log) -> u64 {
     lsn
 }
 
-fn draw_server(node: Node<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
+fn draw_server(node: Node<'_>, history: &ReplicationHistory, diagram: &mut Diagram<'_>, rect: Rect) {
     let server = query::as_server(node);
     let is_primary = match server {
         Some(server) => server.leading.is_some(),
         None => node.durable().is_some_and(|disk| disk.primary.unwrap_or(NodeId::server(1)) == node.id),
     };
-    let name = diagram.localize(if is_primary { strings::PRIMARY } else { strings::STANDBY }).to_owned();
+    let is_replaced = server.is_none() && history.primary.is_some_and(|(_, id)| id != node.id);
+    let name = match is_primary {
+        true if is_replaced => strings::FORMER_PRIMARY,
+        true => strings::PRIMARY,
+        false => strings::STANDBY,
+    };
+    let name = diagram.localize(name).to_owned();
     let status = server.map_or_else(String::new, |server| epoch_text(server.epoch, diagram.lang()));
     let style = diagram.node_style(node.id, NodeShape::Cylinder);
     let style = NodeStyle { name, status: String::new(), status_tint: Tint::Neutral, ..style };
