@@ -1,9 +1,11 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
 use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::diagram::ChipState;
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_protocol::queue::{Broker, Controller, Log, Params, RecordKind, Replica, TransactionState};
+use faultscope_protocol::queue::{Broker, Controller, Log, Replica, TransactionState};
 
+use super::{record_state, replica_logs};
 use crate::queue::{Node, World, query, strings};
 
 /// Summarises the least healthy partition.
@@ -42,7 +44,6 @@ pub(super) fn broker_appearance(
     world: World<'_>,
     node: Node<'_>,
     broker: &Broker,
-    params: &Params,
     lang: Lang,
 ) -> NodeAppearance {
     let led = broker.replicas.iter().position(|replica| replica.leader == Some(node.id));
@@ -57,7 +58,7 @@ pub(super) fn broker_appearance(
     let epoch_label = if epoch > 0 { format!("E{epoch}") } else { String::new() };
     // Logs can be compared side by side only if they belong to the same partition.
     let log = match broker.replicas.len() {
-        1 => log_appearance(&replica.log, replica.high_watermark, replica.last_stable_offset(), params),
+        1 => log_appearance(world, &replica.log, replica.high_watermark),
         _ => NodeAppearance::default(),
     };
     NodeAppearance { role, remark, severity, outline, epoch, epoch_label, ..log }
@@ -83,20 +84,15 @@ fn broker_warning(
     }
 }
 
-/// Renders the tail of a log, given its high watermark and last stable offset.
-pub(super) fn log_appearance(log: &Log, high_watermark: u64, stable: u64, params: &Params) -> NodeAppearance {
+/// Renders the tail of a replica's log of the only partition.
+pub(super) fn log_appearance(world: World<'_>, log: &Log, high_watermark: u64) -> NodeAppearance {
     let first = log.end().saturating_sub(MAX_VISIBLE_CELLS as u64);
-    let mut readable = if params.read_committed { stable } else { high_watermark };
-    let cells = log.iter_from(first).map(|(offset, record)| {
-        let marker = log.transaction_marker(offset, record).filter(|_| params.read_committed);
-        if params.read_committed && record.kind == RecordKind::Transactional && marker.is_none() {
-            readable = readable.min(offset);
-        }
-        LogCell {
-            label: strings::record_label(record),
-            epoch: u64::from(record.epoch),
-            is_tentative: offset >= readable || marker.is_some_and(|marker| marker.kind == RecordKind::Abort),
-        }
+    let partition = world.params().and_then(|params| params.all_partitions().next());
+    let replicas = partition.map_or_else(Vec::new, |partition| replica_logs(world, partition));
+    let cells = log.iter_from(first).map(|(offset, record)| LogCell {
+        label: strings::record_label(record),
+        epoch: u64::from(record.epoch),
+        is_tentative: record_state(&replicas, log, offset, record) != ChipState::Stored,
     });
     NodeAppearance {
         cells: cells.collect(),

@@ -6,12 +6,12 @@ use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_protocol::queue::{Log, Params, Record, RecordKind, Replica, TopicPartition};
+use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::EvidenceKey;
 
 use super::history::QueueHistory;
-use super::record_chip;
+use super::{record_chip, record_state, replica_logs};
 use crate::queue::strings::{self, evidence, setting};
 use crate::queue::{World, query};
 
@@ -53,6 +53,8 @@ struct ViolatingRecord {
 struct PartitionView<'a> {
     partition: TopicPartition,
     leader: Option<&'a Replica>,
+    /// Each replica's log and high watermark.
+    logs: Vec<(&'a Log, u64)>,
     /// The highest log end offset among the replicas.
     end: u64,
     violation: Option<ViolatingRecord>,
@@ -66,11 +68,12 @@ pub(super) fn draw(
     rects: &[Rect],
 ) {
     let view = |partition| {
-        let logs = params.brokers().filter_map(|id| query::stored_log(world, id, partition));
+        let logs = replica_logs(world, partition);
         PartitionView {
             partition,
             leader: query::leader_replica(world, partition),
-            end: logs.map(|(log, _)| log.end()).max().unwrap_or(0),
+            end: logs.iter().map(|(log, _)| log.end()).max().unwrap_or(0),
+            logs,
             violation: find_violation(diagram, history, partition),
         }
     };
@@ -212,7 +215,7 @@ impl LogRow<'_> {
         let digits = longest.map_or(0, |record| strings::record_label(record).len());
         let cell_width = if digits > 4 { 8.0 * digits as f64 } else { 30.0 };
         let window = StripWindow::newest(0..self.view.end.saturating_add(1), strip.width, cell_width);
-        widgets.strip(strip, window, &|offset| self.cell(log, high_watermark, offset));
+        widgets.strip(strip, window, &|offset| self.cell(log, offset));
         if !self.is_leader {
             return;
         }
@@ -311,7 +314,7 @@ impl LogRow<'_> {
         }
     }
 
-    fn cell(&self, log: &Log, high_watermark: u64, offset: u64) -> Option<Chip> {
+    fn cell(&self, log: &Log, offset: u64) -> Option<Chip> {
         let partition = self.view.partition;
         let lost =
             self.history.lost.iter().rfind(|lost| (lost.partition, lost.offset) == (partition, Some(offset)));
@@ -326,20 +329,6 @@ impl LogRow<'_> {
         if is_violation || lost.is_some_and(|lost| lost.matches(record)) {
             return Some(chip.with_state(ChipState::Lost));
         }
-        Some(chip.with_state(self.record_state(log, high_watermark, offset, record)))
-    }
-
-    fn record_state(&self, log: &Log, high_watermark: u64, offset: u64, record: &Record) -> ChipState {
-        // A follower learns the high watermark a round trip late, but its record is committed all the same.
-        let leader = self.view.leader.filter(|leader| leader.log.get(offset) == Some(record));
-        let is_committed =
-            offset < high_watermark || leader.is_some_and(|leader| offset < leader.high_watermark);
-        let is_transactional = record.kind == RecordKind::Transactional;
-        match is_transactional.then(|| log.transaction_marker(offset, record).map(|marker| marker.kind)) {
-            Some(Some(RecordKind::Abort)) => ChipState::Absent,
-            Some(None) => ChipState::Pending,
-            _ if is_committed => ChipState::Stored,
-            _ => ChipState::Pending,
-        }
+        Some(chip.with_state(record_state(&self.view.logs, log, offset, record)))
     }
 }

@@ -5,7 +5,7 @@ use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Ti
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
 use faultscope_scene::{ColorToken, Rect, Style};
 
-use super::history::{ProcessedRecord, QueueHistory};
+use super::history::{ProcessedRecord, QueueHistory, Receipt};
 use super::{partition_tint, record_chip};
 use crate::queue::{Node, World, query, strings};
 
@@ -61,9 +61,7 @@ pub(super) fn draw_producer(
     let entries = history.acknowledged.iter().map(|entry| (entry, ChipState::Stored));
     let mut acknowledged: Vec<Chip> = entries
         .chain(history.lost.iter().map(|entry| (entry, ChipState::Lost)))
-        .filter(|(entry, _)| {
-            entry.record.client == id && unacked.iter().all(|it| it.stamp != entry.record.stamp)
-        })
+        .filter(|(entry, _)| entry.record.client == id && entry.receipt == Receipt::Received)
         .map(|(entry, state)| record_chip(entry.partition, &entry.record).with_state(state))
         .collect();
     let (acks, caption) = match params.acks {

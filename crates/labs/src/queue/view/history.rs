@@ -2,24 +2,36 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_protocol::queue::{Command, Message, Note, Queue, Record, TopicPartition};
+use faultscope_protocol::queue::{Command, Message, Note, ProduceResult, Queue, Record, TopicPartition};
 use faultscope_sim::History;
 
 use crate::queue::properties::record_tracker;
-use crate::queue::{Step, World, query};
+use crate::queue::{Node, Step, World, query};
 
 /// The number of acknowledged records that are checked against a new leader's log.
 const MAX_ACKNOWLEDGED: usize = 48;
 /// The number of lost records, and of processed records per consumer, that are kept.
 const MAX_SHOWN: usize = 6;
 
-/// A record that its producer considers stored.
+/// Whether a record's producer knows of its acknowledgement.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Receipt {
+    /// The producer had crashed or given up before the acknowledgement was sent.
+    Unawaited,
+    /// The acknowledgement has been sent to a producer that is waiting for it.
+    Sent,
+    /// The producer considers the record stored.
+    Received,
+}
+
+/// A record that a leader has acknowledged, or that was sent with `acks=0`.
 #[derive(Clone, Copy)]
 pub(super) struct AcknowledgedRecord {
     pub(super) partition: TopicPartition,
     /// The offset in the acknowledgement, or `None` with `acks=0`.
     pub(super) offset: Option<u64>,
     pub(super) record: Record,
+    pub(super) receipt: Receipt,
 }
 
 impl AcknowledgedRecord {
@@ -59,8 +71,10 @@ pub(in crate::queue) fn push_bounded<T>(items: &mut Vec<T>, item: T, limit: usiz
 }
 
 impl QueueHistory {
-    fn acknowledge(&mut self, entry: AcknowledgedRecord) {
-        self.acknowledged.retain(|known| !known.matches(&entry.record));
+    fn acknowledge(&mut self, mut entry: AcknowledgedRecord) {
+        if let Some(index) = self.acknowledged.iter().position(|known| known.matches(&entry.record)) {
+            entry.receipt = entry.receipt.max(self.acknowledged.remove(index).receipt);
+        }
         push_bounded(&mut self.acknowledged, entry, MAX_ACKNOWLEDGED);
     }
 
@@ -86,10 +100,25 @@ impl History<Queue> for QueueHistory {
             let Some(replica) = query::replica(world, id, partition) else { continue };
             let record = replica.log.get(offset).filter(|it| (it.client, it.stamp) == (client, stamp));
             let Some(&record) = record else { continue };
-            self.acknowledge(AcknowledgedRecord { partition, offset: Some(offset), record });
+            let receipt = match world.node(client).and_then(Node::machine) {
+                Some(Queue::Producer(producer)) if producer.unacked.iter().any(|it| it.stamp == stamp) => {
+                    Receipt::Sent
+                }
+                _ => Receipt::Unawaited,
+            };
+            self.acknowledge(AcknowledgedRecord { partition, offset: Some(offset), record, receipt });
             // A deposed leader may still acknowledge after its successor is elected.
             if query::leader_replica(world, partition).is_some_and(|leader| leader.epoch > replica.epoch) {
                 self.find_losses(world, partition);
+            }
+        }
+        if let Some(&Message::ProduceResponse { stamp, result: ProduceResult::Stored(_), .. }) =
+            step.delivered()
+        {
+            for entry in self.acknowledged.iter_mut().chain(&mut self.lost) {
+                if (entry.record.client, entry.record.stamp, entry.receipt) == (id, stamp, Receipt::Sent) {
+                    entry.receipt = Receipt::Received;
+                }
             }
         }
         if let Some(Command::Seek { .. }) = step.command() {
@@ -102,7 +131,12 @@ impl History<Queue> for QueueHistory {
                 Note::SentOff { .. } => {
                     for sent in step.sent() {
                         if let Message::Produce { partition, record, .. } = *sent.body {
-                            self.acknowledge(AcknowledgedRecord { partition, offset: None, record });
+                            self.acknowledge(AcknowledgedRecord {
+                                partition,
+                                offset: None,
+                                record,
+                                receipt: Receipt::Received,
+                            });
                         }
                     }
                 }

@@ -18,8 +18,8 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::queue::{
-    BROKER, CONSUMER, CONTROLLER, Message, PRODUCER, Params, ProduceResult, Queue, Record, Stable,
-    TopicPartition,
+    BROKER, CONSUMER, CONTROLLER, Log, Message, PRODUCER, Params, ProduceResult, Queue, Record, RecordKind,
+    Stable, TopicPartition,
 };
 use faultscope_scene::{ColorToken, Icon, Rect};
 use faultscope_sim::Status;
@@ -60,7 +60,6 @@ impl LabView for QueueModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let Some(params) = node.params() else { return NodeAppearance::default() };
         let summary = |role: LocalizedText, remark| NodeAppearance {
             role: role.get(lang).to_owned(),
             remark,
@@ -68,7 +67,7 @@ impl LabView for QueueModel {
         };
         match (node.machine(), node.durable()) {
             (Some(Queue::Controller(controller)), _) => controller_appearance(controller, lang),
-            (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, params, lang),
+            (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, lang),
             (Some(Queue::Producer(producer)), _) => {
                 let count = producer.unacked.len().to_string();
                 summary(strings::PRODUCER, strings::UNACKNOWLEDGED.fill(lang, &[("count", &count)]))
@@ -78,7 +77,7 @@ impl LabView for QueueModel {
                 strings::TOTAL.fill(lang, &[("sum", &consumer.app_state.sum.to_string())]),
             ),
             (None, Some(Stable::Broker { logs, .. })) => match &logs[..] {
-                [(log, _)] => log_appearance(log, 0, 0, params),
+                [(log, high_watermark)] => log_appearance(world, log, *high_watermark),
                 _ => NodeAppearance::default(),
             },
             _ => NodeAppearance::default(),
@@ -134,6 +133,9 @@ impl LabView for QueueModel {
             Message::EndTxn { is_commit: true, .. } => labeled(strings::COMMIT.get(lang)),
             Message::EndTxn { .. } => labeled(strings::ABORT.get(lang)),
             Message::AlterPartition { .. } => labeled("AlterPartition"),
+            Message::ConsumerGroupHeartbeat { is_leaving: true, .. } => {
+                labeled(strings::LEAVE_GROUP.get(lang))
+            }
             _ => MessageStyle::background(),
         }
     }
@@ -265,6 +267,28 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
 
 fn partition_tint(partition: TopicPartition) -> Tint {
     Tint::owner(usize::from(partition))
+}
+
+/// Returns the log and high watermark of each replica of a partition.
+fn replica_logs(world: World<'_>, partition: TopicPartition) -> Vec<(&Log, u64)> {
+    world.servers().filter_map(|node| query::stored_log(world, node.id, partition)).collect()
+}
+
+/// Returns how the record at `offset` of a replica's log is drawn, in the diagram and in the log table.
+///
+/// A record is solid once it is committed, together with its transaction if it has one. A follower learns the
+/// high watermark a round trip late, so every replica's is consulted, given as in [`replica_logs`].
+fn record_state(replicas: &[(&Log, u64)], log: &Log, offset: u64, record: &Record) -> ChipState {
+    let is_committed = replicas
+        .iter()
+        .any(|&(log, high_watermark)| offset < high_watermark && log.get(offset) == Some(record));
+    let is_transactional = record.kind == RecordKind::Transactional;
+    match is_transactional.then(|| log.transaction_marker(offset, record).map(|marker| marker.kind)) {
+        Some(Some(RecordKind::Abort)) => ChipState::Absent,
+        Some(None) => ChipState::Pending,
+        _ if is_committed => ChipState::Stored,
+        _ => ChipState::Pending,
+    }
 }
 
 /// Returns a record's chip. Transaction markers are not data, so they have no colour.

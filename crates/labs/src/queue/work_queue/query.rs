@@ -13,3 +13,11 @@ pub(super) fn queued_messages(node: Node<'_>) -> Option<&PersistentMap<u64, Queu
         _ => None,
     }
 }
+
+/// Returns the number of the broker's queued messages that are on its disk.
+pub(super) fn flushed_count(node: Node<'_>) -> usize {
+    match (queued_messages(node), node.durable()) {
+        (Some(items), Some(Stable::Broker(_, next))) => items.len() - items.range(*next..u64::MAX).count(),
+        _ => 0,
+    }
+}

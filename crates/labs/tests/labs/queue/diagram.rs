@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_protocol::queue::Queue;
@@ -54,6 +55,24 @@ fn lost_record_is_marked_at_the_new_leader() {
     assert_shows(&session, NodeId::server(3), "a1 acknowledged but lost");
     session.seek_time(69_000);
     assert!(node_labels(&session, NodeId::server(3)).iter().all(|label| !label.contains("a1")));
+}
+
+/// A follower learns the high watermark a round trip after the leader.
+#[test]
+fn committed_record_is_solid_in_every_log() {
+    let spec = "queue:eligible-leader-replicas;r1;s1;sends=0;latency_us=2000-2000;@50000do.c1.send.1.1";
+    let mut unaware_followers = 0;
+    for at_us in (50_000..70_000).step_by(500) {
+        let session = session_at(spec, at_us);
+        let is_committed = state(&session, NodeId::server(2))["high_watermark"] == 1;
+        for id in (2..=4).map(NodeId::server) {
+            let node = session.world().node(id).expect("the broker should exist");
+            let appearance = session.variant().appearance(session.world(), node, Lang::En);
+            assert!(appearance.cells.iter().all(|cell| cell.is_tentative != is_committed), "{id} at {at_us}");
+            unaware_followers += usize::from(is_committed && state(&session, id)["high_watermark"] == 0);
+        }
+    }
+    assert!(unaware_followers > 0, "no sample fell before the followers learnt of the commit");
 }
 
 #[test]

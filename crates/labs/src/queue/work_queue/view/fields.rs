@@ -5,7 +5,7 @@ use faultscope_protocol::queue::work_queue::WorkQueueNode;
 use serde_json::{Map, Value, json};
 
 use crate::queue::work_queue::Node;
-use crate::queue::work_queue::query::queued_messages;
+use crate::queue::work_queue::query::{flushed_count, queued_messages};
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
     let value = match node.machine() {
@@ -22,6 +22,7 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         broker => json!({
             "role": "broker",
             "queue": queued_messages(node).map(|items| items.values().map(|item| item.value).collect::<Vec<_>>()),
+            "on_disk": flushed_count(node) as u64,
             "dropped": if let Some(WorkQueueNode::Broker(broker)) = broker { broker.dropped } else { 0 },
         }),
     };

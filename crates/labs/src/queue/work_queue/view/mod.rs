@@ -15,14 +15,14 @@ use faultscope_framework::lab::diagram::{
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
-use faultscope_protocol::queue::work_queue::{BROKER, Message, Stable, WORKER, WorkQueueNode};
+use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
 use faultscope_scene::{ColorToken, Icon, Rect};
 use faultscope_sim::Status;
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
 use super::model::{MAX_VALUE, WorkQueueModel};
-use super::query::queued_messages;
+use super::query::{flushed_count, queued_messages};
 use super::strings::{self, command};
 use super::{Node, World};
 use crate::queue::strings::{ACK, timer_name};
@@ -211,10 +211,6 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, l
     };
     let holder = |position| channels.iter().find(|(_, it)| it.unacked.contains(position)).map(|(id, _)| **id);
     let unacked: usize = channels.iter().map(|(_, channel)| channel.unacked.len()).sum();
-    let on_disk = match node.durable() {
-        Some(Stable::Broker(_, next)) => items.len() - items.range(*next..u64::MAX).count(),
-        _ => 0,
-    };
     let mut caption = rect.take_top(16.0);
     widgets.text(caption.take_right(60.0), strings::FRONT.get(lang), font::CAPTION.end(), ColorToken::Quiet);
     let mut strip = rect.take_top((rect.height - 34.0).clamp(20.0, 36.0));
@@ -243,7 +239,7 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, l
         }
     }
     let [ready, unacked, on_disk] =
-        [items.len().saturating_sub(unacked), unacked, on_disk].map(|it| it.to_string());
+        [items.len().saturating_sub(unacked), unacked, flushed_count(node)].map(|it| it.to_string());
     let counts = [("ready", ready.as_str()), ("unacked", &unacked), ("stored", &on_disk)];
     widgets.paragraph(rect, &strings::QUEUE_COUNTS.fill(lang, &counts), font::BODY, ColorToken::InkSoft);
 }
