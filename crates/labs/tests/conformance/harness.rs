@@ -15,6 +15,7 @@ const CODING_LAB_CHECKS: &[&str] = &[
     "controls::controls",
     "layout::",
     "lessons_and_traces::",
+    "pacing::lessons",
     "translations::every",
     "translations::labs",
     "translations::properties",

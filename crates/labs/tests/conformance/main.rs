@@ -15,6 +15,7 @@ mod golden;
 mod harness;
 mod layout;
 mod lessons_and_traces;
+mod pacing;
 mod properties;
 mod real_systems;
 mod reported_runs;
@@ -49,6 +50,7 @@ fn main() -> ExitCode {
         golden::CHECKS,
         layout::CHECKS,
         lessons_and_traces::CHECKS,
+        pacing::CHECKS,
         properties::CHECKS,
         real_systems::CHECKS,
         reported_runs::CHECKS,
