@@ -23,6 +23,8 @@ const MAX_COMPARED_NODES: usize = 24;
 const MAX_CONSEQUENCE_HOPS: u8 = 12;
 /// The real time planned for a background message where nothing else happens, in microseconds.
 const BACKGROUND_CUE_US: u64 = 350_000;
+/// The largest ratio of real to virtual time for a background message, so that short flights do not stall a run.
+const MAX_BACKGROUND_SLOWDOWN: u64 = 50;
 
 /// A part of a run that needs real time.
 #[derive(Clone, Copy, Debug)]
@@ -240,8 +242,9 @@ impl Scanner<'_> {
             let label = payload.filter(|_| style.label.is_empty()).map_or(&style.label, |chip| &chip.label);
             let is_failure = payload.is_some_and(|chip| chip.tint == Tint::Danger);
             let signature = stable_hash(&(name, letters(label), payload.is_some(), is_failure));
+            let flight_us = message.arrives_us.saturating_sub(message.sent_us);
             let (cause, real_us) = if style.is_background {
-                (Cause::Background, BACKGROUND_CUE_US)
+                (Cause::Background, BACKGROUND_CUE_US.min(flight_us.saturating_mul(MAX_BACKGROUND_SLOWDOWN)))
             } else {
                 (Cause::Foreground(hops.saturating_sub(1)), CUE_US)
             };

@@ -5,7 +5,7 @@ use faultscope_sim::Run;
 
 use super::cues::{Cue, CueKind, MAX_FOLLOWED_MESSAGES, Source};
 use super::repetition::{Series, find_series};
-use super::{CursorTransition, Pace, schedule};
+use super::{CursorTransition, schedule};
 use crate::lab::liveness_timeout_us;
 use crate::run::session::{CursorPosition, Session};
 
@@ -21,6 +21,8 @@ const MIN_ROUTINE_ROUNDS: u32 = 3;
 const PASSAGE_STEPS: u64 = 128;
 /// The number of steps searched for a foreground event when a passage has none.
 const QUIET_PASSAGE_STEPS: u64 = 1_024;
+/// The longest real time between two cues of continuous playback, in microseconds.
+const MAX_GAP_US: u64 = 2_000_000;
 /// The node count above which continuous playback is not paced, since no single event can be followed.
 const MAX_PACED_NODES: usize = 64;
 
@@ -54,7 +56,7 @@ pub(in crate::run) fn next_passage(session: &Session) -> Option<CursorTransition
         let last = find_last_effect(source, from, horizon);
         let end = source.position_at(last.now_us + source.latency_us()).min(horizon);
         if end > from {
-            return Some(CursorTransition::plan(source, from, &[last], end, Pace::Normal));
+            return Some(CursorTransition::plan(source, from, &[last], end));
         }
     }
     // Background traffic is worth following only if nothing else is going to happen.
@@ -66,7 +68,7 @@ pub(in crate::run) fn next_passage(session: &Session) -> Option<CursorTransition
         let is_usable = includes_background || !cues.is_empty();
         let end = passage_end(&cues, from, horizon);
         (is_usable && end > from).then(|| {
-            let segments = schedule::segments(&cues, from, end, source.latency_us());
+            let segments = schedule::segments(&cues, from, end, source.latency_us(), MAX_GAP_US);
             CursorTransition::from_segments(&run, segments, from, end, source.latency_us())
         })
     })

@@ -29,7 +29,10 @@ pub(super) fn find_series(cues: &[Cue]) -> (VecMap<u64, Series>, Vec<u32>) {
             first_us: cue.start.now_us,
             latest: *cue,
         });
-        if cue.start > series.latest.end {
+        // A message that was already under way has not been shown in full, so it is no round of its own.
+        if series.latest.since_us < series.latest.start.now_us {
+            series.latest = *cue;
+        } else if cue.start > series.latest.end {
             (series.rounds, series.latest) = (series.rounds + 1, *cue);
         }
         series.rounds

@@ -7,10 +7,10 @@ use crate::run::session::CursorPosition;
 
 /// The real time that one latency takes between cues, before any compression, in microseconds.
 const IDLE_US_PER_LATENCY: u64 = 300_000;
+/// The largest ratio of real to virtual time between cues, which applies if the latency is short.
+const MAX_IDLE_SLOWDOWN: u64 = 20;
 /// The real time that an accelerated message adds to the time between cues, in microseconds.
 const IDLE_US_PER_REPEAT: u64 = 100_000;
-/// The longest real time between two cues, in microseconds.
-const MAX_GAP_US: u64 = 2_200_000;
 
 /// What a part of a transition spends its time on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,12 +57,13 @@ pub(super) fn scale(value: u64, numerator: u64, denominator: u64) -> u64 {
 /// Returns the segments between two positions. Cues must be ordered by their start, which is at or after `from`.
 ///
 /// Each segment is as slow as the most demanding cue that covers it, so no message crosses a part of its route
-/// faster than it would alone.
+/// faster than it would alone. The time between two cues takes at most `max_gap_us` of real time.
 pub(super) fn segments(
     cues: &[Cue],
     from: CursorPosition,
     to: CursorPosition,
     latency_us: u64,
+    max_gap_us: u64,
 ) -> Vec<Segment> {
     let mut shown: Vec<&Cue> = cues.iter().filter(|cue| !cue.is_accelerated && cue.start <= to).collect();
     sort_by_key(&mut shown, |cue| cue.end.min(to));
@@ -83,7 +84,7 @@ pub(super) fn segments(
             }
         }
     }
-    moves.iter_mut().for_each(|segment| add_idle_time(segment, cues, latency_us));
+    moves.iter_mut().for_each(|segment| add_idle_time(segment, cues, latency_us, max_gap_us));
 
     // A cue that takes no virtual time, or a change at the very end, gets its time from a hold.
     let (mut segments, mut ending) = (Vec::new(), shown.into_iter().peekable());
@@ -114,14 +115,16 @@ const fn subject(cue: &Cue) -> Subject {
 }
 
 /// Slows a segment that no cue needs, or only a long flight, so that time is still seen to pass.
-fn add_idle_time(segment: &mut Segment, cues: &[Cue], latency_us: u64) {
+fn add_idle_time(segment: &mut Segment, cues: &[Cue], latency_us: u64, max_gap_us: u64) {
     let later = &cues[cues.partition_point(|cue| cue.start < segment.from)..];
     let within = later.iter().take_while(|cue| cue.start < segment.to);
     let mut repeats = within.filter(|cue| cue.is_accelerated && cue.kind == CueKind::Message);
     let repeats_us =
         if segment.real_us == 0 { IDLE_US_PER_REPEAT * repeats.clone().count() as u64 } else { 0 };
-    let real_us =
-        scale(IDLE_US_PER_LATENCY, segment.virtual_us(), latency_us).max(repeats_us).min(MAX_GAP_US);
+    let real_us = scale(IDLE_US_PER_LATENCY, segment.virtual_us(), latency_us)
+        .min(segment.virtual_us().saturating_mul(MAX_IDLE_SLOWDOWN))
+        .max(repeats_us)
+        .min(max_gap_us);
     if real_us > segment.real_us {
         (segment.idle_us, segment.real_us) = (real_us - segment.real_us, real_us);
         segment.subject = repeats.next().map_or(Subject::Idle, |cue| Subject::Repetition(cue.name));

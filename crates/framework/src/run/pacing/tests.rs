@@ -84,7 +84,7 @@ fn overlong_transition_is_compressed_and_reported() {
 
 #[test]
 fn action_in_the_middle_of_a_very_long_transition_is_shown() {
-    let mut session = open("ball:again;r1;s7;@300000000clock.n1.+5").unwrap();
+    let mut session = open("ball:again;r1;s7;@300000000clock.n1.5").unwrap();
     let transition = plan_until(&mut session, 600_000_000, Pace::Normal);
     assert!(transition.end().step > 15_000, "{:?}", transition.end());
     assert!(transition.parts().any(|(subject, _)| subject == Subject::Change("fault")));

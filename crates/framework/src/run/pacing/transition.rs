@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use faultscope_sim::{Run, RunStats};
+use faultscope_sim::{IndexEntry, Run, RunStats, StepKind};
 
 use super::cues::{Cue, CueKind, Source};
 use super::schedule::{self, Segment, Subject, scale};
@@ -18,9 +18,11 @@ const SHORT_US: u64 = 12_000_000;
 /// The longest duration of [`Pace::Quick`], in microseconds.
 const QUICK_US: u64 = 1_000_000;
 /// The most real time that a transition spends between cues, in microseconds.
-const MAX_IDLE_US: u64 = 6_000_000;
+const MAX_IDLE_US: u64 = 2_500_000;
+/// The longest real time between two cues, in microseconds.
+const MAX_GAP_US: u64 = 1_300_000;
 /// The real time between cues that remains when the cues need all the rest, in microseconds.
-const MIN_IDLE_US: u64 = 2_000_000;
+const MIN_IDLE_US: u64 = 1_500_000;
 /// The number of steps that are replayed at each end of a long transition. Between them, only actions and
 /// violations are shown, which bounds the cost of planning.
 const MAX_REPLAYED_STEPS: u64 = 6_000;
@@ -71,15 +73,15 @@ impl CursorTransition {
             run.to_mut().play_until(u64::MAX, missing);
         }
         let source = Source { variant: session.variant(), focus: session.focus(), run: &run };
-        Self::plan(source, from, waypoints, end, pace)
+        Self::plan(source, from, waypoints, end).fit(pace)
     }
 
+    /// Plans a transition whose duration is not limited.
     pub(super) fn plan(
         source: Source<'_>,
         from: CursorPosition,
         waypoints: &[CursorPosition],
         end: CursorPosition,
-        pace: Pace,
     ) -> Self {
         let mut cues = find_cues(source, from, end);
         // An awaited state may be visible in ways that no appearance reflects, and so may the action just taken.
@@ -87,14 +89,19 @@ impl CursorTransition {
             let entry = source.run.index().get((position.step as usize).checked_sub(1)?)?;
             (entry.at_us == position.now_us).then_some(entry)
         };
-        let awaited = waypoints.iter().copied().filter(|&at| from < at && entry_at(at).is_some());
+        // A silent timer merely coincides with an awaited time.
+        let is_event =
+            |entry: &IndexEntry| entry.has_note() || !matches!(entry.kind, StepKind::Timer | StepKind::Boot);
+        let awaited = waypoints.iter().copied().filter(|&at| from < at && entry_at(at).is_some_and(is_event));
         for at in awaited.chain(entry_at(from).filter(|entry| entry.is_action()).map(|_| from)) {
             let index = cues.partition_point(|cue| cue.start <= at);
             cues.insert(index, source.change("until", at.step, at));
         }
         repetition::accelerate(&mut cues, waypoints);
-        let segments = schedule::segments(&cues, from, end, source.latency_us());
-        Self::from_segments(source.run, segments, from, end, source.latency_us()).fit(pace)
+        // Where nothing else happens, the background is the subject.
+        let max_gap_us = if cues.is_empty() { MAX_IDLE_US } else { MAX_GAP_US };
+        let segments = schedule::segments(&cues, from, end, source.latency_us(), max_gap_us);
+        Self::from_segments(source.run, segments, from, end, source.latency_us())
     }
 
     pub(super) fn from_segments(
