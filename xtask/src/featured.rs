@@ -12,7 +12,7 @@ const SOURCE: &str = "static/featured.i18n";
 /// The directory of the animations, relative to the workspace root.
 const FOLDER: &str = "docs/images";
 const ANIMATION_SIZE: &str = "760x475";
-/// The frame counts to try until the file is small enough. More frames play more slowly.
+/// The frame counts to try until the file is small enough. More frames play more smoothly.
 const FRAME_COUNTS: [&str; 5] = ["144", "108", "84", "60", "48"];
 const MAX_ANIMATION_BYTES: usize = 220_000;
 

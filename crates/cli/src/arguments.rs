@@ -181,10 +181,10 @@ pub(crate) struct RunArgs {
     /// Output format.
     #[arg(long, value_enum, default_value_t = RunFormat::Summary)]
     pub(crate) format: RunFormat,
-    /// Number of animation frames.
-    #[arg(long, value_name = "N", default_value_t = 96)]
+    /// Number of animation frames [default: twelve for each second that the animation lasts].
+    #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u32).range(2..=i64::from(MAX_ANIMATION_FRAMES)))]
-    pub(crate) frames: u32,
+    pub(crate) frames: Option<u32>,
     /// Draw a cut across the space-time diagram, e.g. n1=30ms,n2=50ms.
     ///
     /// Unlisted nodes use the first time given. A description of the cut is printed to stderr.

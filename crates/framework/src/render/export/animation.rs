@@ -7,7 +7,7 @@ mod writer;
 
 use faultscope_core::collections::VecMap;
 use faultscope_scene::{
-    ColorToken, HitTarget, Identity, Layer, Point, Scene, Style, SvgParts, TextStyle, Theme, svg_parts,
+    ColorToken, HitTarget, Identity, Layer, Point, Rect, Scene, Style, SvgParts, TextStyle, Theme, svg_parts,
 };
 
 use super::{svg_options, with_assumption_note};
@@ -17,8 +17,8 @@ use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;
 use crate::render::diagram::{self, Motion};
 use crate::render::spacetime::TimeWindow;
-use crate::run::lesson::{Lesson, LessonError, Player};
-use crate::run::playback::{Playback, PlaybackTarget};
+use crate::run::lesson::{Lesson, LessonError, MAX_UNTIL_STEPS, Player};
+use crate::run::pacing::{CursorTransition, FastForward, Pace};
 use crate::run::session::{CursorPosition, Session};
 use crate::strings;
 
@@ -29,13 +29,12 @@ pub const MAX_ANIMATION_BYTES: usize = 4 * 1024 * 1024;
 /// The height of the progress bar below the diagram, in pixels.
 const PROGRESS_BAR_HEIGHT: f64 = 24.0;
 
-/// The duration of a frame at twelve frames per second, in milliseconds.
-const FRAME_MS: u32 = 83;
-/// The maximum number of frames in which one lesson step plays.
-const MAX_STEP_FRAMES: u64 = 48;
-/// The minimum number of frames for which a caption stays after its step has played. Two more are added for every
-/// three bytes of text, which allows for reading at about 200 words a minute.
-const MIN_READING_FRAMES: u32 = 12;
+/// The frame durations to try until the file is small enough, in milliseconds: 12, 6 and 3 frames per second.
+const FRAME_DURATIONS_MS: [u32; 3] = [83, 166, 333];
+/// The minimum time for which a caption stays after its step has played, in milliseconds.
+const MIN_READING_MS: u32 = 1_000;
+/// The reading time per byte of a caption, in milliseconds, which allows for about 200 words a minute.
+const READING_MS_PER_BYTE: u32 = 55;
 /// The distance between the lines of a caption, in pixels.
 const CAPTION_LINE_HEIGHT: f64 = 22.0;
 /// The space left and right of text below the diagram, in pixels.
@@ -46,23 +45,15 @@ const TEXT_MARGIN: f64 = 16.0;
 pub struct AnimationOptions {
     /// The span of virtual time.
     pub window: TimeWindow,
-    /// The number of frames, from 1 to [`MAX_ANIMATION_FRAMES`].
-    pub frames: u32,
-    /// The duration of each frame, in milliseconds.
-    pub frame_ms: u32,
+    /// The number of frames, from 2 to [`MAX_ANIMATION_FRAMES`]. It does not affect the duration. By default there
+    /// are twelve a second, or fewer if the file would be too large.
+    pub frames: Option<u32>,
 }
 
 impl AnimationOptions {
-    /// Returns the default of eight seconds at twelve frames per second.
-    pub fn new(window: TimeWindow) -> Self {
-        Self { window, frames: 96, frame_ms: FRAME_MS }
-    }
-
-    /// Returns a frame's virtual time. The last frame shows the end of the window.
-    fn time_us(&self, frame_index: u32) -> u64 {
-        let intervals = u128::from(self.frames.max(2) - 1);
-        let length_us = u128::from(self.window.until_us.saturating_sub(self.window.from_us));
-        self.window.from_us + (length_us * u128::from(frame_index) / intervals) as u64
+    /// Returns the options for a window at the default frame rate.
+    pub const fn new(window: TimeWindow) -> Self {
+        Self { window, frames: None }
     }
 }
 
@@ -87,7 +78,7 @@ impl AnimationError {
     }
 }
 
-/// Renders a time window as a looping SVG animation.
+/// Renders a time window as a looping SVG animation, [paced](crate::run::pacing) by what happens in it.
 ///
 /// # Errors
 /// Returns [`AnimationError::TooLarge`] if the file would exceed [`MAX_ANIMATION_BYTES`].
@@ -97,14 +88,40 @@ pub fn animation(
     options: &RenderOptions,
     theme: Theme,
 ) -> Result<String, AnimationError> {
-    let timing = AnimationOptions { frames: timing.frames.clamp(1, MAX_ANIMATION_FRAMES), ..*timing };
-    let mut merged = MergedFrames { frame_ms: timing.frame_ms, ..MergedFrames::default() };
-    for frame_index in 0..timing.frames {
-        let now_us = timing.time_us(frame_index);
-        let position = CursorPosition { step: session.run().steps_until(now_us), now_us };
-        merged.add_scene(&scene_at(session, now_us, &timing, options), position, 1, theme, options)?;
+    let TimeWindow { from_us, until_us } = timing.window;
+    let mut session = session.fork();
+    session.advance(until_us, MAX_UNTIL_STEPS);
+    let end = session.cursor_position();
+    session.seek_time(from_us.min(end.now_us));
+    let transition = CursorTransition::new(&session, session.cursor_position(), &[end], Pace::Normal);
+    let real_ms = (transition.real_us() / 1_000) as u32;
+    let mut render = |intervals: u32| {
+        let intervals = intervals.clamp(1, MAX_ANIMATION_FRAMES - 1);
+        let frame_ms = (real_ms / intervals).max(FRAME_DURATIONS_MS[0]);
+        let mut merged = MergedFrames { frame_ms, ..MergedFrames::default() };
+        for index in 0..=intervals {
+            let elapsed_us = transition.real_us() * u64::from(index) / u64::from(intervals);
+            transition.seek(&mut session, elapsed_us);
+            let mut scene = scene_with_clock(&session, timing.window, options);
+            draw_count(&mut scene, transition.fast_forward(&session, elapsed_us), options);
+            merged.add_scene(&scene, session.cursor_position(), 1, theme, options)?;
+        }
+        merged.into_svg()
+    };
+    match timing.frames {
+        Some(frames) => render(frames.saturating_sub(1)),
+        None => at_highest_frame_rate(&mut |frame_ms| render(real_ms / frame_ms)),
     }
-    merged.into_svg()
+}
+
+/// Calls `render` with ever longer frames, in milliseconds, until the file is small enough.
+fn at_highest_frame_rate(
+    render: &mut dyn FnMut(u32) -> Result<String, AnimationError>,
+) -> Result<String, AnimationError> {
+    let mut attempts = FRAME_DURATIONS_MS.into_iter().map(render);
+    attempts
+        .find(|attempt| *attempt != Err(AnimationError::TooLarge))
+        .unwrap_or(Err(AnimationError::TooLarge))
 }
 
 /// Renders a lesson as a looping SVG animation, with each step's text below the diagram. Questions and exercises
@@ -118,6 +135,16 @@ pub fn lesson_animation(
     options: &RenderOptions,
     theme: Theme,
 ) -> Result<String, AnimationError> {
+    at_highest_frame_rate(&mut |frame_ms| lesson_frames(lab, lesson, options, theme, frame_ms))
+}
+
+fn lesson_frames(
+    lab: &'static Lab,
+    lesson: &Lesson,
+    options: &RenderOptions,
+    theme: Theme,
+    frame_ms: u32,
+) -> Result<String, AnimationError> {
     let font = TextStyle::sans(16.0);
     let (mut session, mut player) = Player::new(lab, lesson)?;
     // The longest caption determines the height of every frame.
@@ -126,12 +153,13 @@ pub fn lesson_animation(
         captions.push(wrap(&first_pass.1.narration(options.lang), font, options.width - 2.0 * TEXT_MARGIN));
     }
     let caption_height = captions.iter().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
-    let mut merged = MergedFrames { frame_ms: FRAME_MS, ..MergedFrames::default() };
+    let mut merged = MergedFrames { frame_ms, ..MergedFrames::default() };
     for (lines, number) in captions.iter().zip(1..) {
-        let mut add_frame = |session: &Session, frames: u32| {
+        let mut add_frame = |session: &Session, passage: Option<FastForward>, frames: u32| {
             let options = RenderOptions { now_us: session.now_us(), ..options.clone() };
             let scene = diagram::render(session, &options);
             let mut scene = with_assumption_note(scene, &first_pass.0, first_pass.0.now_us(), options.lang);
+            draw_count(&mut scene, passage, &options);
             let top = scene.height;
             scene.height += PROGRESS_BAR_HEIGHT + caption_height + TEXT_MARGIN;
             let mut pen = scene.pen(Layer::Labels, HitTarget::None);
@@ -151,17 +179,13 @@ pub fn lesson_animation(
         };
         player.next(&mut session)?;
         let transition = player.transition(&mut session);
-        let frames = (transition.real_us() / (u64::from(FRAME_MS) * 1_000)).min(MAX_STEP_FRAMES);
-        let frame_us = transition.real_us() / frames.max(1);
-        let mut playback = Playback::default();
-        playback.set_target(PlaybackTarget::Transition(transition));
-        for _ in 0..frames {
-            playback.advance_by(&mut session, frame_us, 0);
-            add_frame(&session, 1)?;
+        let mut elapsed_us = 0;
+        while !transition.seek(&mut session, elapsed_us) {
+            add_frame(&session, transition.fast_forward(&session, elapsed_us), 1)?;
+            elapsed_us += u64::from(frame_ms) * 1_000;
         }
-        playback.finish(&mut session);
         let text_bytes = lines.iter().map(String::len).sum::<usize>() as u32;
-        add_frame(&session, MIN_READING_FRAMES + text_bytes * 2 / 3)?;
+        add_frame(&session, None, (MIN_READING_MS + text_bytes * READING_MS_PER_BYTE) / frame_ms)?;
     }
     merged.into_svg()
 }
@@ -183,24 +207,36 @@ fn wrap(text: &str, font: TextStyle, width: f64) -> Vec<String> {
     lines
 }
 
-/// Renders the diagram at `at_us` above a time label and progress bar.
-fn scene_at(session: &Session, at_us: u64, timing: &AnimationOptions, options: &RenderOptions) -> Scene {
-    let sim_state = session.run().state_after(session.run().steps_until(at_us));
+/// Draws the count of an accelerated repetition at the bottom of the diagram.
+fn draw_count(scene: &mut Scene, passage: Option<FastForward>, options: &RenderOptions) {
+    let Some(label) = passage.and_then(FastForward::count_label) else { return };
+    let (font, center) =
+        (TextStyle::sans(13.0).bold(), Point::new(options.width / 2.0, options.height - 18.0));
+    scene
+        .pen(Layer::Selection, HitTarget::None)
+        .identify(Identity::EXACT)
+        .rect(
+            Rect::from_center(center, font.width_of(&label) + 24.0, 24.0),
+            12.0,
+            Style::fill(ColorToken::Ink),
+        )
+        .text(center + Point::new(0.0, 4.5), label, font.middle(), Style::fill(ColorToken::Sheet));
+}
+
+/// Renders the diagram at the cursor above a time label and progress bar.
+fn scene_with_clock(session: &Session, window: TimeWindow, options: &RenderOptions) -> Scene {
+    let at_us = session.now_us();
     let options = RenderOptions { now_us: at_us, is_paused: false, ..options.clone() };
-    let scene = diagram::render_into(
-        Scene::default(),
-        diagram::Frame { state: &sim_state, ..session.into() },
-        &options,
-    );
-    let mut scene = with_assumption_note(scene, session, timing.window.until_us, options.lang);
+    let scene = diagram::render(session, &options);
+    let mut scene = with_assumption_note(scene, session, window.until_us, options.lang);
     let top = scene.height;
     scene.height += PROGRESS_BAR_HEIGHT;
     let style = Style::stroke(ColorToken::Hair, 1.0);
     let right = options.width - TEXT_MARGIN;
     let left = 112.0_f64.min(right);
     let middle = top + PROGRESS_BAR_HEIGHT / 2.0;
-    let length_us = timing.window.until_us.saturating_sub(timing.window.from_us).max(1);
-    let fraction = (at_us - timing.window.from_us) as f64 / length_us as f64;
+    let length_us = window.until_us.saturating_sub(window.from_us).max(1);
+    let fraction = at_us.saturating_sub(window.from_us) as f64 / length_us as f64;
     let here = Point::new(left + (right - left) * fraction.min(1.0), middle);
     let time = format_millis(at_us);
     scene
