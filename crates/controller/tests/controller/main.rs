@@ -7,5 +7,6 @@ mod effects;
 mod exercises;
 mod lessons;
 mod motion;
+mod pacing;
 mod undo;
 mod user_lessons;

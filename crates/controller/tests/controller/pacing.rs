@@ -1,0 +1,84 @@
+//! The pace of free play: after a fault, at a chosen speed and while paused.
+
+use faultscope_controller::intent::Intent;
+use faultscope_framework::run::pacing::FastForward;
+use faultscope_sim::{Action, Node};
+
+use crate::driver::Page;
+
+/// Opens a Raft cluster that has a leader, and returns the action that crashes the
+/// leader.
+fn open_cluster(settings: &str) -> (Page, Action) {
+    let page = Page::open(&format!("raft:basic;r1;s1;{settings};t300"));
+    let session = page.session();
+    let is_leader = |node: &&Node| session.variant().state(node)["role"] == "leader";
+    let leader = session.world().servers().find(is_leader).expect("the cluster should have a leader").id;
+    drop(session);
+    (page, Action::Crash { node: leader, keep: 0 })
+}
+
+fn is_in_flight(page: &Page, name: &str) -> bool {
+    page.session().world().messages_in_flight().any(|message| message.body.name() == name)
+}
+
+/// Returns the real time until a message of this type is in flight, and for how long one is, in milliseconds.
+fn time_message(page: &mut Page, name: &str) -> (f64, f64) {
+    let start_ms = page.now_ms;
+    page.wait_until(|page| is_in_flight(page, name));
+    let sent_ms = page.now_ms;
+    page.wait_until(|page| !is_in_flight(page, name));
+    (sent_ms - start_ms, page.now_ms - sent_ms)
+}
+
+#[test]
+fn effects_of_a_direct_control_are_paced_and_playback_continues() {
+    let (mut page, crash) = open_cluster("clients=0");
+    page.send(Intent::ActAndPlay(vec![crash]));
+    let (wait_ms, flight_ms) = time_message(&mut page, "RequestVote");
+    assert!((700.0..3_000.0).contains(&wait_ms) && flight_ms >= 700.0, "{wait_ms} ms, {flight_ms} ms");
+    let until_ms = page.now_ms + 30_000.0;
+    page.wait_until(|page| page.now_ms > until_ms);
+    assert!(page.is_playing());
+}
+
+#[test]
+fn fault_while_paused_waits_for_playback() {
+    let (mut page, crash) = open_cluster("clients=0");
+    page.send(Intent::Act(crash));
+    assert!(!page.is_playing());
+    page.send(Intent::TogglePlay);
+    assert!(time_message(&mut page, "RequestVote").1 >= 700.0);
+    let position = page.session().cursor_position();
+    page.send(Intent::Pause);
+    page.settle();
+    assert_eq!(page.session().cursor_position(), position, "pausing should not skip the remaining effects");
+}
+
+#[test]
+fn chosen_speed_is_constant_until_it_is_reset() {
+    let (mut page, crash) = open_cluster("clients=0");
+    page.send(Intent::Speed(-100));
+    page.send(Intent::ActAndPlay(vec![crash]));
+    page.frame();
+    for _ in 0..200 {
+        let before_us = page.session().now_us();
+        page.frame();
+        assert_eq!(page.session().now_us() - before_us, 2_000);
+    }
+    page.send(Intent::AutomaticSpeed);
+    assert!(page.controller.is_paced());
+}
+
+#[test]
+fn routine_traffic_before_a_late_effect_is_counted() {
+    let (mut page, _) = open_cluster("clients=1");
+    let at_us = page.session().now_us();
+    let link = format!("raft:basic;r1;s1;clients=1;@{at_us}clock.n1.1;@{}crash.n2;t301", at_us + 3_000_000);
+    page.navigate(&link);
+    page.send(Intent::TogglePlay);
+    let start_ms = page.now_ms;
+    page.wait_until(|page| {
+        matches!(page.controller.playback().fast_forward(&page.session()), Some(FastForward::Repetition(..)))
+    });
+    assert!(page.now_ms - start_ms < 30_000.0);
+}
