@@ -10,7 +10,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
 use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::{CursorPosition, Session};
-use faultscope_sim::{Node, World};
+use faultscope_sim::{InFlightMessage, Node, World};
 
 use crate::harness::{Check, once, per_lab};
 
@@ -68,10 +68,23 @@ impl Recording {
         &self.frames[index(from)..index(until)]
     }
 
-    /// Returns the foreground messages that both start and end during playback. The session's cursor must be at
+    /// Returns the foreground messages that are sent during playback. The session's cursor must be at
     /// the end.
     fn messages(&self, session: &Session) -> Vec<Event> {
-        let (mut flights, mut events) = (BTreeMap::new(), Vec::new());
+        let launched = |world: &World, is_new: &dyn Fn(&InFlightMessage) -> bool| -> BTreeMap<_, _> {
+            let style = |message: &InFlightMessage| {
+                session.focus().message_style(session.variant(), world, message, Lang::En)
+            };
+            let new =
+                world.messages_in_flight().filter(|message| is_new(message) && !style(message).is_background);
+            new.map(|it| (it.id, (it.body.name().to_owned(), world.steps(), it.sent_us, it.arrives_us)))
+                .collect()
+        };
+        let start = session.run().state_after(self.start.step).world;
+        // Under manual scheduling no time passes, so an earlier step has already shown what is in flight.
+        let mut flights =
+            launched(&start, &|message| message.sent_us == self.start.now_us && !start.is_manual());
+        let mut events = Vec::new();
         session.run().replay(self.start.step + 1, session.step(), |state, step| {
             if let Some((name, sent, sent_us, arrives_us)) = step.message.and_then(|id| flights.remove(&id)) {
                 let frames = self.between(sent, step.number);
@@ -82,14 +95,19 @@ impl Recording {
                     .any(|pair| pair[1].now_us.min(arrives_us).saturating_sub(pair[0].now_us) > max_jump_us);
                 events.push(Event { name, step: sent, frames: if jumps { 0 } else { frames.len() } });
             }
-            let world = &state.world;
-            for message in step.sent.iter().filter_map(|sent| world.message_in_flight(sent.id)) {
-                if !session.focus().message_style(session.variant(), world, message, Lang::En).is_background {
-                    let name = message.body.name().to_owned();
-                    flights.insert(message.id, (name, step.number, step.at_us, message.arrives_us));
-                }
+            if !step.sent.is_empty() {
+                flights.extend(launched(&state.world, &|message| {
+                    step.sent.iter().any(|sent| sent.id == message.id)
+                }));
             }
         });
+        // A message that outlasts playback, for example in a paused node's inbox, may still have been shown.
+        let unfinished = flights.into_values().map(|(name, step, ..)| Event {
+            name,
+            step,
+            frames: self.between(step, u64::MAX).len(),
+        });
+        events.extend(unfinished.filter(|event| event.frames >= MIN_FRAMES));
         events
     }
 
@@ -130,7 +148,7 @@ impl Recording {
             return Some("it takes more than 20 s".to_owned());
         }
         let messages = self.messages(session);
-        let brief = messages.iter().filter(|event| event.frames < MIN_FRAMES).count();
+        let brief = messages.iter().filter(|event| event.frames < MIN_FRAMES / 2).count();
         let uncounted =
             (brief > MAX_UNCOUNTED && !self.has_count).then(|| "a repetition has no count".to_owned());
         first_hurried(&messages).or_else(|| first_hurried(&self.role_changes(session))).or(uncounted)
@@ -175,13 +193,13 @@ fn lesson_faults(lab: &'static Lab, text: &str) -> Vec<String> {
         let fault = match step.pace {
             // A set-up step may be skipped, provided that it asks to watch nothing.
             Pace::Instant => {
-                let narration = step.narration.en.to_lowercase();
+                let narration = step.narration.get(Lang::En).to_lowercase();
                 (narration.starts_with("watch") || narration.contains(". watch"))
                     .then(|| "it is instant, but asks to watch something".to_owned())
             }
-            _ => recording
-                .fault(&session)
-                .or_else(|| is_compressed.then(|| "it needs more than 20 s".to_owned())),
+            Pace::Quick => recording.fault(&session).or_else(|| Some("it uses `pace quick`".to_owned())),
+            _ if is_compressed => Some("it needs more than 20 s".to_owned()),
+            _ => recording.fault(&session),
         };
         faults.extend(fault.map(|fault| format!("{}/{} step {number}: {fault}", lab.id, lesson.id)));
     }

@@ -11,6 +11,8 @@ const IDLE_US_PER_LATENCY: u64 = 300_000;
 const MAX_IDLE_SLOWDOWN: u64 = 20;
 /// The real time that an accelerated message adds to the time between cues, in microseconds.
 const IDLE_US_PER_REPEAT: u64 = 100_000;
+/// The number of earlier cues that are searched for a repetition that is still in flight.
+const MAX_EARLIER_CUES: usize = 64;
 
 /// What a part of a transition spends its time on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,6 +109,11 @@ pub(super) fn segments(
     segments
 }
 
+/// Returns the real time that virtual time between cues takes before it is compressed. All are in microseconds.
+pub(super) fn idle_us(virtual_us: u64, latency_us: u64) -> u64 {
+    scale(IDLE_US_PER_LATENCY, virtual_us, latency_us).min(virtual_us.saturating_mul(MAX_IDLE_SLOWDOWN))
+}
+
 const fn subject(cue: &Cue) -> Subject {
     match cue.kind {
         CueKind::Message => Subject::Message(cue.name),
@@ -116,15 +123,13 @@ const fn subject(cue: &Cue) -> Subject {
 
 /// Slows a segment that no cue needs, or only a long flight, so that time is still seen to pass.
 fn add_idle_time(segment: &mut Segment, cues: &[Cue], latency_us: u64, max_gap_us: u64) {
-    let later = &cues[cues.partition_point(|cue| cue.start < segment.from)..];
-    let within = later.iter().take_while(|cue| cue.start < segment.to);
+    let (earlier, later) = cues.split_at(cues.partition_point(|cue| cue.start < segment.from));
+    let in_flight = earlier.iter().rev().take(MAX_EARLIER_CUES).filter(|cue| cue.end > segment.from);
+    let within = later.iter().take_while(|cue| cue.start < segment.to).chain(in_flight);
     let mut repeats = within.filter(|cue| cue.is_accelerated && cue.kind == CueKind::Message);
-    let repeats_us =
-        if segment.real_us == 0 { IDLE_US_PER_REPEAT * repeats.clone().count() as u64 } else { 0 };
-    let real_us = scale(IDLE_US_PER_LATENCY, segment.virtual_us(), latency_us)
-        .min(segment.virtual_us().saturating_mul(MAX_IDLE_SLOWDOWN))
-        .max(repeats_us)
-        .min(max_gap_us);
+    let count = repeats.clone().filter(|cue| cue.start >= segment.from).count() as u64;
+    let repeats_us = if segment.real_us == 0 { IDLE_US_PER_REPEAT * count } else { 0 };
+    let real_us = idle_us(segment.virtual_us(), latency_us).max(repeats_us).min(max_gap_us);
     if real_us > segment.real_us {
         (segment.idle_us, segment.real_us) = (real_us - segment.real_us, real_us);
         segment.subject = repeats.next().map_or(Subject::Idle, |cue| Subject::Repetition(cue.name));

@@ -26,8 +26,8 @@ const MIN_IDLE_US: u64 = 1_500_000;
 /// The number of steps that are replayed at each end of a long transition. Between them, only actions and
 /// violations are shown, which bounds the cost of planning.
 const MAX_REPLAYED_STEPS: u64 = 6_000;
-/// The real time per latency below which the page reports fast-forwarding, in microseconds.
-const FAST_FORWARD_US_PER_LATENCY: u64 = 100_000;
+/// The compression of the time between cues from which the page reports fast-forwarding.
+const FAST_FORWARD_FACTOR: u64 = 3;
 /// The shortest segment for which the page reports fast-forwarding, in microseconds.
 const MIN_FAST_FORWARD_US: u64 = 300_000;
 
@@ -202,7 +202,7 @@ impl CursorTransition {
             ));
         }
         let is_fast =
-            segment.real_us < scale(FAST_FORWARD_US_PER_LATENCY, segment.virtual_us(), self.latency_us);
+            FAST_FORWARD_FACTOR * segment.real_us < schedule::idle_us(segment.virtual_us(), self.latency_us);
         (segment.subject == Subject::Idle && is_fast && segment.real_us >= MIN_FAST_FORWARD_US)
             .then_some(FastForward::Idle)
     }
