@@ -2,14 +2,14 @@
 
 use faultscope_controller::intent::Intent;
 use faultscope_framework::run::pacing::FastForward;
-use faultscope_sim::{Action, Node};
+use faultscope_sim::{Action, IndexEntry, Node};
 
 use crate::driver::Page;
 
 /// Opens a Raft cluster that has a leader, and returns the action that crashes the
 /// leader.
-fn open_cluster(settings: &str) -> (Page, Action) {
-    let page = Page::open(&format!("raft:basic;r1;s1;{settings};t300"));
+fn open_cluster() -> (Page, Action) {
+    let page = Page::open("raft:basic;r1;s1;clients=0;t300");
     let session = page.session();
     let is_leader = |node: &&Node| session.variant().state(node)["role"] == "leader";
     let leader = session.world().servers().find(is_leader).expect("the cluster should have a leader").id;
@@ -32,7 +32,7 @@ fn time_message(page: &mut Page, name: &str) -> (f64, f64) {
 
 #[test]
 fn effects_of_a_direct_control_are_paced_and_playback_continues() {
-    let (mut page, crash) = open_cluster("clients=0");
+    let (mut page, crash) = open_cluster();
     page.send(Intent::ActAndPlay(vec![crash]));
     let (wait_ms, flight_ms) = time_message(&mut page, "RequestVote");
     assert!((700.0..3_000.0).contains(&wait_ms) && flight_ms >= 700.0, "{wait_ms} ms, {flight_ms} ms");
@@ -43,7 +43,7 @@ fn effects_of_a_direct_control_are_paced_and_playback_continues() {
 
 #[test]
 fn fault_while_paused_waits_for_playback() {
-    let (mut page, crash) = open_cluster("clients=0");
+    let (mut page, crash) = open_cluster();
     page.send(Intent::Act(crash));
     assert!(!page.is_playing());
     page.send(Intent::TogglePlay);
@@ -56,7 +56,7 @@ fn fault_while_paused_waits_for_playback() {
 
 #[test]
 fn chosen_speed_is_constant_until_it_is_reset() {
-    let (mut page, crash) = open_cluster("clients=0");
+    let (mut page, crash) = open_cluster();
     page.send(Intent::Speed(-100));
     page.send(Intent::ActAndPlay(vec![crash]));
     page.frame();
@@ -71,10 +71,9 @@ fn chosen_speed_is_constant_until_it_is_reset() {
 
 #[test]
 fn routine_traffic_before_a_late_effect_is_counted() {
-    let (mut page, _) = open_cluster("clients=1");
-    let at_us = page.session().now_us();
-    let link = format!("raft:basic;r1;s1;clients=1;@{at_us}clock.n1.1;@{}crash.n2;t301", at_us + 3_000_000);
-    page.navigate(&link);
+    let mut page = Page::open("raft:basic;r1;s1;clients=1;@1000000clock.n1.1;@4000000crash.n2");
+    let action = page.session().run().index().iter().position(IndexEntry::is_action).unwrap();
+    page.send(Intent::SeekStep(action as u64 + 1));
     page.send(Intent::TogglePlay);
     let start_ms = page.now_ms;
     page.wait_until(|page| {

@@ -89,11 +89,14 @@ impl Recording {
             if let Some((name, sent, sent_us, arrives_us)) = step.message.and_then(|id| flights.remove(&id)) {
                 let frames = self.between(sent, step.number);
                 // A message that lingers at one end and then jumps cannot be followed either.
-                let max_jump_us = (step.at_us.min(arrives_us) - sent_us) / 20 + 1;
+                let flight_us = step.at_us.min(arrives_us) - sent_us;
                 let jumps = frames
                     .windows(2)
-                    .any(|pair| pair[1].now_us.min(arrives_us).saturating_sub(pair[0].now_us) > max_jump_us);
-                events.push(Event { name, step: sent, frames: if jumps { 0 } else { frames.len() } });
+                    .map(|pair| pair[1].now_us.min(arrives_us).saturating_sub(pair[0].now_us));
+                let jump_us = jumps.max().filter(|&jump_us| jump_us > flight_us / 20 + 1);
+                let frames =
+                    jump_us.map_or(frames.len(), |jump_us| frames.len().min((flight_us / jump_us) as usize));
+                events.push(Event { name, step: sent, frames });
             }
             if !step.sent.is_empty() {
                 flights.extend(launched(&state.world, &|message| {
