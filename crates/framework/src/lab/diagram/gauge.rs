@@ -115,7 +115,7 @@ impl WidgetPainter<'_> {
         }
     }
 
-    /// Draws `amount` as a stack of coins, where `full` fills the height. A positive `pending` amount is
+    /// Draws `amount` as a stack of coins, where `full` fits the height. A positive `pending` amount is
     /// outlined above the stack; a negative one is lifted off it. Amounts are rounded to whole coins.
     pub fn coins(&mut self, rect: Rect, amount: u64, pending: i64, full: u64) {
         const THICKNESS: f64 = 5.0;
@@ -125,8 +125,12 @@ impl WidgetPainter<'_> {
         if capacity < 1.0 || rect.width < 8.0 {
             return;
         }
+        // With a round value per coin, as many coins leave one stack as reach the others.
+        let smallest = full.div_ceil(capacity as u64).max(1);
+        let power = 10_u64.pow(smallest.ilog10());
+        let value = [1, 2, 5].into_iter().find(|factor| factor * power >= smallest).unwrap_or(10) * power;
         let to_coins = |amount: u64| {
-            let coins = (amount as f64 * capacity / full.max(1) as f64).round();
+            let coins = (amount as f64 / value as f64).round();
             if amount == 0 { 0 } else { coins.clamp(1.0, capacity) as usize }
         };
         let (stored, moving) = (to_coins(amount), to_coins(pending.unsigned_abs()));

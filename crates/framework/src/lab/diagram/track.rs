@@ -41,7 +41,18 @@ impl WidgetPainter<'_> {
     /// Draws named phases over bars in a rectangle of at least 22 px. Phases before `current` are done; a
     /// `current` of `names.len()` means that all are, and `None` that none has begun. If the names do not all
     /// fit, the current one gets the space.
-    pub fn phases(&mut self, mut rect: Rect, names: &[&str], current: Option<usize>) {
+    pub fn phases(&mut self, rect: Rect, names: &[&str], current: Option<usize>) {
+        self.phases_skipping(rect, names, current, None);
+    }
+
+    /// Draws [`phases`](Self::phases) of which the one at index `skipped` did not run. Its bar is a dashed line.
+    pub fn phases_skipping(
+        &mut self,
+        mut rect: Rect,
+        names: &[&str],
+        current: Option<usize>,
+        skipped: Option<usize>,
+    ) {
         const GAP: f64 = 4.0;
         let natural = |name: &&str| font::BODY.bold().width_of(name) + GAP;
         let (total, count) = (names.iter().map(natural).sum::<f64>(), names.len() as f64);
@@ -56,6 +67,12 @@ impl WidgetPainter<'_> {
             };
             let mut cell = rect.take_left(width - GAP);
             rect.take_left(GAP);
+            if skipped == Some(index) {
+                let (bar, style) = (cell.take_bottom(4.0), Style::stroke(ColorToken::Control, 1.25));
+                self.pen().line(bar.at(0.0, 0.5), bar.at(1.0, 0.5), style.dashed(3.0, 3.0));
+                self.text(cell, name, font::BODY, ColorToken::Quiet);
+                continue;
+            }
             let (bar, color, font) = match current {
                 _ if is_current => (ColorToken::Accent, ColorToken::Accent, font::BODY.bold()),
                 Some(current) if index < current => (ColorToken::InkSoft, ColorToken::InkSoft, font::BODY),
