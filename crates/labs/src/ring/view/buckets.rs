@@ -175,7 +175,7 @@ fn draw_slots(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut rect: Rect, 
         };
         widgets.chip(
             range.inset(0.5, 0.0),
-            &Chip::new(arc.after.to_string(), tint(arc.after)).with_state(state),
+            &Chip::new(cluster.params.server_name(arc.after), tint(arc.after)).with_state(state),
         );
     }
     let x = bar.at(cluster.ownership.turn(lookup.position), 0.0).x;
@@ -224,7 +224,8 @@ fn draw_bucket(
     let label = cell.take_top(if is_numbered { LABEL_HEIGHT + 2.0 } else { 0.0 });
     diagram.widgets(server).first_fitting(label, &[&long, &number], font::BODY.middle(), ColorToken::InkSoft);
     let footer = cell.take_bottom(LABEL_HEIGHT + 2.0);
-    let inside = diagram.node(server, cell, &servers::server_style(cluster, diagram, server, NodeShape::Box));
+    let style = servers::server_style(cluster, diagram, server, NodeShape::Box);
+    let inside = diagram.node(server, cell, &style);
     let held = cluster.load(server).held;
     let (count, held) = (key_count(held, diagram.lang()), format_thousands(held));
     let status = status_remark(cluster.world, cluster.history, server, diagram.lang());
@@ -249,7 +250,8 @@ fn draw_bucket(
     let columns = ((dots as f64 * inside.width / inside.height.max(1.0)).sqrt() as usize + 1)
         .max((inside.width / 14.0) as usize);
     let pitch = (inside.width / columns as f64).min(inside.height / dots.div_ceil(columns) as f64);
-    let mut pen = widgets.pen();
+    let mut dots = widgets.exact();
+    let mut pen = dots.pen();
     for (index, key) in keys.into_iter().step_by(stride).enumerate() {
         let x = inside.at(((index % columns) as f64 + 0.5) / columns as f64, 0.0).x;
         let at = Point::new(x, inside.bottom() - ((index / columns) as f64 + 0.5) * pitch);

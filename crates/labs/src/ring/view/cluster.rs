@@ -10,7 +10,7 @@ use faultscope_sim::Status;
 use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
 use crate::ring::World;
 use crate::ring::model::HOT_KEY;
-use crate::ring::query::{items_of, newest_view, read_members};
+use crate::ring::query::{has_load_bound, items_of, newest_view, read_members};
 use crate::ring::strings::{evidence, setting};
 
 /// The largest number of keys that are drawn with their names.
@@ -71,16 +71,21 @@ pub(super) struct Cluster<'a> {
 }
 
 impl<'a> Cluster<'a> {
-    pub(super) fn new(world: World<'a>, history: &'a RingHistory, diagram: &Diagram<'_>) -> Option<Self> {
+    /// Reads the cluster without tracing a key. Returns `None` until the first server has booted.
+    pub(super) fn new(world: World<'a>, history: &'a RingHistory) -> Option<Self> {
         let (params, view, ownership) = (world.params()?, newest_view(world)?, history.ownership.as_deref()?);
         let table = ownership.keys(params);
         let mut cluster =
             Self { world, params, history, view, ownership, table, absent: Vec::new(), lookup: None };
         cluster.absent = table.keys.iter().filter(|key| !cluster.has_arrived(key)).collect();
-        cluster.lookup = cluster.traced_key(diagram).and_then(|(name, is_violation)| {
-            cluster.look_up(name).map(|lookup| KeyLookup { is_violation, ..lookup })
-        });
         Some(cluster)
+    }
+
+    /// Chooses the key whose lookup the diagram traces.
+    pub(super) fn trace(&mut self, diagram: &Diagram<'_>) {
+        self.lookup = self.traced_key(diagram).and_then(|(name, is_violation)| {
+            self.look_up(name).map(|lookup| KeyLookup { is_violation, ..lookup })
+        });
     }
 
     /// Returns the name of the key to trace, and whether it has too few replicas.
@@ -171,6 +176,28 @@ impl<'a> Cluster<'a> {
     /// Returns whether a key keeps its owner or is already stored on its new one.
     pub(super) fn has_arrived(&self, key: &KeyOwners) -> bool {
         !key.moves() || self.stores(key.after, key.key)
+    }
+
+    /// Counts the keys that reads look for on a server that does not have them.
+    pub(super) fn missing_keys(&self) -> u64 {
+        if self.is_switched() { self.absent.len() as u64 } else { 0 }
+    }
+
+    /// Counts the keys that move between servers that are members both before and after the latest change.
+    pub(super) fn needless_moves(&self) -> u64 {
+        let view = &self.ownership.view;
+        let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
+        self.table.count(&|before, after| before != after && stays(before) && stays(after))
+    }
+
+    /// Returns the largest number of keys that a server may own, if the algorithm limits it.
+    pub(super) fn load_bound(&self) -> Option<u64> {
+        let (keys, members) = (u64::from(self.params.key_count()), self.members().len() as u64);
+        has_load_bound(self.params.algorithm).then(|| self.params.scheme().bound(keys, members))
+    }
+
+    pub(super) fn has_left(&self, server: NodeId) -> bool {
+        self.view.membership().retired.contains(&server)
     }
 
     pub(super) fn is_down(&self, server: NodeId) -> bool {

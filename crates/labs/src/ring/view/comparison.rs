@@ -3,7 +3,7 @@
 use faultscope_framework::lab::diagram::{Diagram, Tint, font};
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::units::format_thousands;
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
+use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
 use super::appearance::key_count;
 use super::cluster::{Cluster, fill, tint};
@@ -14,12 +14,16 @@ use super::servers::NodePositions;
 use crate::ring::strings;
 
 const HEADER_HEIGHT: f64 = 54.0;
+/// The width of the column beside the ring on a phone, in pixels. Its headers take one more line.
+const COLUMN_WIDTH: f64 = 112.0;
+/// The smallest width at which two circles side by side leave the servers large enough to tap, in pixels.
+const MIN_PAIR_WIDTH: f64 = 540.0;
 /// The smallest radius at which servers are drawn inside the mod N circle, in pixels.
 const MIN_SERVERS_RADIUS: f64 = 60.0;
 
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: Rect) {
     let modulo = cluster.ownership.keys_under_mod_n(cluster.params);
-    if area.width > 1.25 * area.height {
+    if area.width > (1.25 * area.height).max(MIN_PAIR_WIDTH) {
         area = area.centered(2.0 * area.height + 40.0, area.height);
         if !diagram.is_short() {
             let mut footer = area.take_bottom(24.0);
@@ -33,6 +37,16 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, mut area: R
         draw_modulo(cluster, diagram, left, modulo);
         area = area.column(1, 2, 28.0);
         draw_header(cluster, diagram, area.take_top(HEADER_HEIGHT), strings::RING_TITLE, cluster.table);
+    } else if area.width > area.height {
+        let mut column = area.take_left(COLUMN_WIDTH.max(area.width - area.height - 8.0));
+        area.take_left(4.0);
+        let height = HEADER_HEIGHT + 18.0;
+        draw_header(cluster, diagram, column.take_top(height), strings::MOD_N_TITLE, modulo);
+        draw_header(cluster, diagram, column.take_bottom(height), strings::RING_TITLE, cluster.table);
+        column.take_bottom(24.0);
+        draw_modulo(cluster, diagram, column.take_top(column.width), modulo);
+        let arrow = Point::new(column.right(), column.bottom() + 35.0);
+        diagram.widgets(None).arrow(arrow - Point::new(20.0, 0.0), arrow, ColorToken::InkSoft);
     } else {
         let mut top = area.take_top(2.0 * HEADER_HEIGHT + 6.0);
         draw_modulo(cluster, diagram, top.take_left(top.height), modulo);
@@ -52,11 +66,12 @@ fn draw_header(
     table: &KeyTable,
 ) {
     let (moved, all) = (table.moved(), (table.keys.len() as u64).max(1));
-    let (mut first, bar, mut last) =
-        (rect.take_top(26.0), rect.take_top(9.0).inset(0.0, 1.5), rect.take_top(17.0));
+    let is_stacked = rect.height > HEADER_HEIGHT;
+    let mut first = rect.take_top(if is_stacked { 44.0 } else { 26.0 });
+    let (bar, mut last) = (rect.take_top(9.0).inset(0.0, 1.5), rect.take_top(17.0));
     let view = &cluster.ownership.view;
     let [before, after] = [view.members(), view.members_next()].map(|members| members.len().to_string());
-    let (percent, all_text) = (((100 * moved + all / 2) / all).to_string(), format_thousands(all));
+    let (percent, all_text) = (table.moved_percent().to_string(), format_thousands(all));
     let (share, servers, keys) = match cluster.has_change() {
         true => (
             fill(diagram, strings::PERCENT_MOVE, &[("percent", &percent)]),
@@ -71,17 +86,17 @@ fn draw_header(
     };
     let title = diagram.localize(title);
     let mut widgets = diagram.widgets(None);
-    widgets.value(
-        first.take_left(first.width / 2.0).inset(1.0, 0.0),
-        title,
-        19.0,
-        Anchor::Start,
-        ColorToken::Ink,
-    );
-    widgets.value(first.inset(1.0, 0.0), &share, 22.0, Anchor::End, ColorToken::Ink);
+    let (heading, size, anchor) = match is_stacked {
+        true => (first.take_top(21.0), 16.0, Anchor::Start),
+        false => (first.take_left(first.width / 2.0), 19.0, Anchor::End),
+    };
+    widgets.value(heading.inset(1.0, 0.0), title, size, Anchor::Start, ColorToken::Ink);
+    widgets.value(first.inset(1.0, 0.0), &share, 22.0, anchor, ColorToken::Ink);
     widgets.bar(bar, moved as f64 / all as f64, 0.0, Tint::Neutral);
-    widgets.text(last.take_left(76.0), &servers, font::BODY, ColorToken::InkSoft);
-    widgets.text(last, &keys, font::BODY.end(), ColorToken::InkSoft);
+    if last.width >= font::BODY.width_of(&keys) + 76.0 {
+        widgets.text(last.take_left(76.0), &servers, font::BODY, ColorToken::InkSoft);
+    }
+    widgets.text(last, &keys, font::BODY.anchored(anchor), ColorToken::InkSoft);
 }
 
 /// Draws the keys at the same places as on the ring, in the colours of their owners under mod N.
@@ -100,7 +115,7 @@ fn draw_modulo(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect, t
         let inside = Rect::from_center(disc.center, 2.0 * radius, 2.0 * radius);
         widgets.first_fitting(
             inside,
-            &[&disc.server.to_string()],
+            &[&cluster.params.server_name(disc.server), &disc.server.number().to_string()],
             font::CAPTION.bold().middle(),
             ColorToken::Ink,
         );

@@ -5,12 +5,12 @@ use std::f64::consts::TAU;
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::diagram::{Chip, Diagram, HashRingArc, Tint, font};
-use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
+use faultscope_scene::{ColorToken, Point, Rect, Segment, Style, TextStyle};
 
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, fill, tint};
 use super::ownership::{ArcOwners, KeyOwners, KeyTable};
-use super::servers::NodePositions;
+use super::servers::{NodePositions, ServerDisc};
 use crate::ring::strings;
 
 /// The smallest width and height at which keys are named, in pixels.
@@ -113,7 +113,8 @@ impl RingGeometry {
         };
         let mut drawn: Vec<HashRingArc> = arcs.iter().map(serving).collect();
         let mut heads = Vec::new();
-        for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) > self.radius - 1.0) {
+        let is_on_ring = |disc: &&ServerDisc| (disc.center.distance(self.center) - self.radius).abs() < 1.0;
+        for disc in places.discs.iter().filter(is_on_ring) {
             // An arc ends in an arrowhead at its server, which shows the direction of a lookup.
             let is_own = |arc: &&mut HashRingArc| {
                 disc.turn.is_some_and(|turn| (arc.start + arc.sweep - turn).abs() < 1e-9)
@@ -138,18 +139,19 @@ impl RingGeometry {
             let pending: Vec<HashRingArc> = moving.map(pending).collect();
             widgets.hash_ring(self.center, self.radius - self.width - 1.0, 0.6 * self.width as f32, &pending);
         }
-        // A server drawn inside the ring gets a line to its hash position.
-        for disc in places.discs.iter().filter(|disc| disc.center.distance(self.center) < self.radius - 1.0) {
-            let Some(turn) = disc.turn.filter(|_| !cluster.view.membership().retired.contains(&disc.server))
-            else {
-                continue;
-            };
+        // The hash position of a server drawn off the ring is marked. A line from outside would cross the keys, so
+        // the mark gets the server's name instead.
+        for disc in places.discs.iter().filter(|disc| !is_on_ring(disc) && !cluster.has_left(disc.server)) {
+            let Some(turn) = disc.turn else { continue };
             let (at, ink) = (self.center.polar(self.radius, turn), Style::stroke(ColorToken::Ink, 1.5));
-            widgets.pen().line(disc.center, at, ink).diamond(
-                at,
-                0.7 * self.width,
-                ink.with_fill(ColorToken::Sheet),
-            );
+            if disc.center.distance(self.center) < self.radius {
+                diagram.widgets(None).behind().pen().line(disc.center, at, ink);
+            } else {
+                let name = cluster.params.server_name(disc.server);
+                self.draw_inner_label(diagram, turn, self.width + 4.0, &name, (font::TITLE, ColorToken::Ink));
+            }
+            let size = (0.9 * self.width).max(5.0);
+            diagram.widgets(None).behind().pen().diamond(at, size, ink.with_fill(ColorToken::Sheet));
         }
     }
 
@@ -165,9 +167,13 @@ impl RingGeometry {
             let reach = (outwards.x.abs() * width + outwards.y.abs() * height) / 2.0;
             Rect::from_center(anchor + outwards * reach, width, height).moved_into(self.bounds)
         };
-        let shifts = [0.0, 8.0, -8.0, 16.0, -16.0, 28.0, -28.0, 42.0, -42.0];
-        let gaps = [8.0, 30.0, -height - self.width - 26.0];
-        let mut places = gaps.into_iter().flat_map(|gap| shifts.map(|shift| (gap, shift))).map(place);
+        // Small shifts come first, so that the chips stay in the order of their keys.
+        let (near, far) = ([0.0, 8.0, -8.0, 16.0, -16.0], [0.0, 28.0, -28.0, 42.0, -42.0]);
+        let inside = -height - self.width - 26.0;
+        let rows =
+            [(8.0, near), (16.0, near), (30.0, near), (8.0, far), (30.0, far), (inside, near), (inside, far)];
+        let mut places =
+            rows.into_iter().flat_map(|(gap, shifts)| shifts.map(|shift| (gap, shift))).map(place);
         let free = places.find(|rect| diagram.is_free(rect.inflated(1.5)));
         let stroke = Style::stroke(chip.tint.stroke(), 1.2);
         let mut behind = diagram.widgets(None).behind();
@@ -272,23 +278,64 @@ impl RingGeometry {
             let owner = cluster.serving(arc.before, arc.after);
             let color = if cluster.is_down(owner) { ColorToken::Danger } else { ColorToken::Quiet };
             let middle = arc.start + arc.sweep / 2.0;
-            self.draw_inner_label(diagram, middle, depth, &owner.to_string(), (font::CAPTION, color));
+            let name = cluster.params.server_name(owner);
+            self.draw_inner_label(diagram, middle, depth, &name, (font::CAPTION, color));
         }
     }
 
-    /// Labels the arc that changes owner with its new server. Applies only without virtual nodes.
-    fn draw_handover(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>) {
-        let moving = cluster.ownership.arcs().iter().find(|arc| arc.before != arc.after);
-        let Some(arc) = moving.filter(|_| !cluster.is_switched() && self.radius >= 150.0) else { return };
-        let text = fill(diagram, strings::TAKES_ARC, &[("server", &cluster.params.server_name(arc.after))]);
-        let middle = arc.start + arc.sweep / 2.0;
-        self.draw_inner_label(
-            diagram,
-            middle,
-            2.0 * self.width + 10.0,
-            &text,
-            (font::BODY, ColorToken::InkSoft),
-        );
+    /// Explains the arc that changes owner. Applies only without virtual nodes.
+    fn draw_handover(self, cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, places: &NodePositions) {
+        let Some(arc) = cluster.ownership.arcs().iter().find(|arc| arc.before != arc.after) else { return };
+        let heir = cluster.params.server_name(arc.after);
+        let is_departure = !cluster.view.members_next().contains(&arc.before);
+        let depth = 2.0 * self.width + 10.0;
+        let mut sweep = arc.sweep;
+        let text = if is_departure && cluster.lookup.is_none() {
+            let end = places.discs.iter().find(|disc| disc.server == arc.after).and_then(|disc| disc.turn);
+            let Some(end) = end else { return };
+            sweep = (end - arc.start).rem_euclid(1.0);
+            self.draw_departure(cluster, diagram, (arc.start, sweep), places.diameter / 2.0);
+            fill(diagram, strings::CLOCKWISE_TO, &[("server", &heir)])
+        } else if cluster.is_switched() {
+            return;
+        } else {
+            fill(diagram, strings::TAKES_ARC, &[("server", &heir)])
+        };
+        if self.radius >= 150.0 {
+            let depth = if is_departure { places.diameter / 2.0 + 38.0 } else { depth };
+            let style = (NOTE_FONT, ColorToken::InkSoft);
+            self.draw_inner_label(diagram, arc.start + sweep / 2.0, depth, &text, style);
+        }
+    }
+
+    /// Draws an arrow inside the ring from the keys of a departing server to their new owner, which is `sweep`
+    /// turns after `start`. `rim` is the radius of a server's disc, in pixels.
+    fn draw_departure(
+        self,
+        cluster: &Cluster<'_>,
+        diagram: &mut Diagram<'_>,
+        (start, sweep): (f64, f64),
+        rim: f64,
+    ) {
+        let radius = self.radius - rim - if self.radius >= 150.0 { 28.0 } else { 6.0 };
+        let ink = Style::stroke(ColorToken::InkSoft, 1.5);
+        let mut widgets = diagram.widgets(None).behind();
+        let mut pen = widgets.pen();
+        let mut first = if cluster.has_few_keys() { sweep } else { 0.0 };
+        for key in cluster.table.keys.iter().filter(|key| key.moves() && cluster.has_few_keys()) {
+            let at = self.center + key.direction * radius;
+            pen.line(self.center + key.direction * self.radius, at, Style::stroke(ColorToken::InkSoft, 1.0));
+            pen.circle(at, 2.5, Style::fill(ColorToken::InkSoft));
+            first = first.min((self.center.turn_to(at) - start).rem_euclid(1.0));
+        }
+        let end = start + sweep;
+        let bend = (end - self.turns(rim + 24.0)).max(start + first);
+        let (from, target) = (self.center.polar(radius, bend), self.center.polar(self.radius, end));
+        let control = self.center.polar(radius, f64::midpoint(bend, end));
+        let tip = target.towards(control, rim + 2.0);
+        pen.arc(self.center, radius, start + first, bend - start - first, ink);
+        pen.path(vec![Segment::Move(from), Segment::Cubic(control, control, tip.towards(control, 6.0))], ink);
+        pen.arrowhead(control, tip, 9.0, 8.0, Style::fill(ColorToken::InkSoft));
     }
 }
 
@@ -318,7 +365,7 @@ fn draw_status(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, geometry: RingG
 pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rect) {
     let has_names = cluster.has_few_keys() && bounds.width.min(bounds.height) >= MIN_NAMED_SIZE;
     let geometry = RingGeometry::new(bounds, has_names);
-    let on_ring = NodePositions::on_ring(cluster, geometry.center, geometry.radius);
+    let on_ring = NodePositions::on_ring(cluster, bounds, geometry.radius);
     let is_on_ring = on_ring.is_some();
     let places =
         on_ring.unwrap_or_else(|| NodePositions::inside(cluster, geometry.center, geometry.inner_radius()));
@@ -345,7 +392,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, bounds: Rec
         geometry.draw_lookup(cluster, diagram, lookup, &places);
     }
     if is_on_ring {
-        geometry.draw_handover(cluster, diagram);
+        geometry.draw_handover(cluster, diagram, &places);
     } else {
         if geometry.radius >= 120.0 {
             geometry.draw_arc_labels(cluster, diagram);

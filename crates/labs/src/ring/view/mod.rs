@@ -11,6 +11,7 @@ mod hash_ring;
 mod ownership;
 mod panel;
 mod servers;
+mod summary;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
@@ -20,6 +21,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::ring::{Client, Message, Ring, key_name};
+use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, key_count, server_appearance};
 use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};
@@ -62,7 +64,8 @@ impl LabView for RingModel {
 
     fn draw(&self, world: World<'_>, history: &RingHistory, diagram: &mut Diagram<'_>) {
         // No server has a view before the first has booted.
-        let Some(cluster) = Cluster::new(world, history, diagram) else { return diagram.peers() };
+        let Some(mut cluster) = Cluster::new(world, history) else { return diagram.peers() };
+        cluster.trace(diagram);
         let mut area = diagram.area();
         if !has_ring(cluster.params.algorithm) {
             return buckets::draw(&cluster, diagram, area);
@@ -86,6 +89,10 @@ impl LabView for RingModel {
         hash_ring::draw(&cluster, diagram, area);
     }
 
+    fn summary(&self, world: World<'_>, history: &RingHistory, settings: &Settings) -> Map<String, Value> {
+        Cluster::new(world, history).map(|cluster| summary::figures(&cluster, settings)).unwrap_or_default()
+    }
+
     /// Styles a message, with its key in the colour of the server involved. Membership messages and
     /// acknowledgements are background traffic.
     fn message_style(
@@ -100,15 +107,18 @@ impl LabView for RingModel {
             MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
         };
         let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
+        let has_workload = world.config().factory.workload_delay_us(0).is_some();
         match message {
             // Steady client traffic would hide the transfers.
-            Message::Get { .. } | Message::Put { .. } if !has_few_keys && is_rebalancing() => {
+            Message::Get { .. } | Message::Put { .. } | Message::WrongOwner { .. }
+                if has_workload && !has_few_keys && is_rebalancing() =>
+            {
                 MessageStyle::background()
             }
             Message::Get { key, .. } => carrying("Get", key_name(*key), to),
             Message::Put { key, .. } => carrying("Put", key_name(*key), to),
             Message::Transfer { items, .. } => match items[..] {
-                [(key, _)] => carrying("Transfer", key_name(key), to),
+                [(key, _)] => carrying("", key_name(key), to),
                 _ => carrying("", key_count(items.len() as u64, lang), to),
             },
             Message::Value { item, .. } | Message::Replicate { item, .. }
@@ -123,9 +133,10 @@ impl LabView for RingModel {
                     None => MessageStyle::background(),
                 }
             }
-            Message::Missing { .. } | Message::JoinRequest | Message::LeaveRequest => {
-                MessageStyle::labeled(strings::message(message, true))
-            }
+            Message::Missing { .. }
+            | Message::WrongOwner { .. }
+            | Message::JoinRequest
+            | Message::LeaveRequest => MessageStyle::labeled(strings::message(message, true)),
             _ => MessageStyle::background(),
         }
     }

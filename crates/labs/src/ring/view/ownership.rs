@@ -39,6 +39,10 @@ impl History<Ring> for RingHistory {
             Some(&Command::Get { key }) => self.requested_key = Some(key),
             _ => {}
         }
+        // A new server is the next subject, and the trace of an earlier lookup would compete with it.
+        if step.kind == StepKind::Boot {
+            self.requested_key = None;
+        }
         let may_change_view = self.ownership.is_none()
             || matches!(step.kind, StepKind::Crash | StepKind::Restart | StepKind::Fault)
             || step.notes().any(|note| matches!(note, Note::ViewInstalled { .. }));
@@ -98,6 +102,12 @@ impl KeyTable {
     /// Counts the keys that change owner.
     pub(super) fn moved(&self) -> u64 {
         self.count(&|before, after| before != after)
+    }
+
+    /// Returns the percentage of the keys that change owner, rounded to the nearest integer.
+    pub(super) fn moved_percent(&self) -> u64 {
+        let all = (self.keys.len() as u64).max(1);
+        (100 * self.moved() + all / 2) / all
     }
 }
 

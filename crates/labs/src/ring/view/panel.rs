@@ -10,7 +10,6 @@ use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use super::cluster::{Cluster, ServerLoad, fill, tint};
 use super::ownership::KeyOwners;
-use crate::ring::query::has_load_bound;
 use crate::ring::strings::{self, property, setting};
 
 /// The height of [`draw_summary`], in pixels.
@@ -83,14 +82,8 @@ fn format_delta(load: &ServerLoad) -> String {
     }
 }
 
-/// Returns the largest number of keys that a server may own, if the algorithm limits it.
-fn load_bound(cluster: &Cluster<'_>) -> Option<u64> {
-    let (keys, members) = (u64::from(cluster.params.key_count()), cluster.members().len() as u64);
-    has_load_bound(cluster.params.algorithm).then(|| cluster.params.scheme().bound(keys, members))
-}
-
 fn is_over_bound(cluster: &Cluster<'_>, diagram: &Diagram<'_>, load: &ServerLoad) -> bool {
-    load_bound(cluster).is_some_and(|bound| load.held > bound) && diagram.is_violated(property::WITHIN_BOUND)
+    cluster.load_bound().is_some_and(|bound| load.held > bound) && diagram.is_violated(property::WITHIN_BOUND)
 }
 
 /// Draws the headline and as many remarks as fit on one line.
@@ -140,15 +133,13 @@ fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(Str
             remarks.push((fill(diagram, strings::BELONGS_TO, &values), ColorToken::Accent));
         }
     }
-    if cluster.is_switched() && !cluster.absent.is_empty() {
+    if cluster.missing_keys() > 0 {
         remarks.push((
-            fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, cluster.absent.len() as u64),
+            fitting(strings::MISSING_KEYS, strings::MISSING_KEYS_SHORT, cluster.missing_keys()),
             ColorToken::Danger,
         ));
     }
-    let view = &cluster.ownership.view;
-    let stays = |server| view.members().contains(&server) && view.members_next().contains(&server);
-    let needless = cluster.table.count(&|before, after| before != after && stays(before) && stays(after));
+    let needless = cluster.needless_moves();
     if needless > 0 {
         let is_violation = diagram.is_violated(property::ONLY_WHAT_MUST);
         let color = if is_violation { ColorToken::Danger } else { ColorToken::InkSoft };
@@ -297,7 +288,7 @@ fn draw_bars(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect, loads
     if rect.height < 7.0 * lines as f64 {
         return;
     }
-    let bound = load_bound(cluster);
+    let bound = cluster.load_bound();
     // The scale covers both sides of a change, so that it is constant while keys move.
     let peak = |load: &ServerLoad| {
         cluster.table.count(&|before, after| before == load.server || after == load.server)

@@ -11,8 +11,8 @@ use faultscope_scene::{Point, Rect};
 
 use super::cluster::{Cluster, tint};
 
-/// The diameter of a disc that holds a host name below its ID, in pixels.
-const NAMED_DIAMETER: f64 = 52.0;
+/// The diameter of a disc that holds a host name, in pixels.
+const NAMED_DIAMETER: f64 = 50.0;
 const MIN_DIAMETER: f64 = 22.0;
 
 /// A server's disc.
@@ -32,18 +32,19 @@ pub(super) struct NodePositions {
 }
 
 impl NodePositions {
-    /// Puts each member at its hash, if it has only one. A server that is not a member, or would cover another,
-    /// goes just inside the ring.
-    pub(super) fn on_ring(cluster: &Cluster<'_>, center: Point, radius: f64) -> Option<Self> {
+    /// Puts each server at its hash, if it has only one. A server that has not joined waits in the nearest corner of
+    /// `bounds`. One that would cover another goes just inside the ring.
+    pub(super) fn on_ring(cluster: &Cluster<'_>, bounds: Rect, radius: f64) -> Option<Self> {
+        let center = bounds.center();
         let params = cluster.params;
         let has_fixed_position = params.algorithm != Algorithm::ByPosition && params.proxy == Proxy::None;
         if !(params.algorithm.has_virtual_nodes() && params.virtual_nodes == 1 && has_fixed_position) {
             return None;
         }
-        let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 90.0) {
+        let diameter = match (cluster.has_few_keys(), params.named_servers && radius >= 68.0) {
             (true, true) => (radius / 3.3).clamp(NAMED_DIAMETER, 62.0),
             (true, false) => (radius / 3.6).clamp(MIN_DIAMETER, 48.0),
-            (false, _) => (radius / 6.0).max(MIN_DIAMETER),
+            (false, _) => (radius / 6.0).max(MIN_DIAMETER + 4.0),
         };
         let inner_radius = radius - diameter - 2.0;
         let mut places = Self { discs: Vec::new(), diameter, free_radius: radius - diameter / 2.0 };
@@ -53,16 +54,19 @@ impl NodePositions {
             let step = diameter / (TAU * inner_radius) / 2.0;
             let inside =
                 [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|steps| (inner_radius, turn + steps * step));
-            let mut candidates =
-                cluster.view.involves(server).then_some((radius, turn)).into_iter().chain(inside);
-            let (distance, angle) = candidates.find(|&(distance, angle)| {
-                places
-                    .discs
-                    .iter()
-                    .all(|disc| disc.center.distance(center.polar(distance, angle)) >= diameter)
-            })?;
-            places.free_radius = places.free_radius.min(distance - diameter / 2.0);
-            places.discs.push(ServerDisc { server, center: center.polar(distance, angle), turn: Some(turn) });
+            let inside = inside.map(|(distance, angle)| center.polar(distance, angle));
+            let has_room = inner_radius - diameter / 2.0 >= MIN_DIAMETER + 4.0;
+            let own = center.polar(radius, turn);
+            let corners = bounds.inset(diameter / 2.0, diameter / 2.0).corners();
+            let corner = corners.into_iter().min_by_key(|corner| corner.distance(own) as u32);
+            let has_joined = cluster.view.involves(server) || cluster.has_left(server);
+            let waiting = corner.filter(|corner| corner.distance(center) >= radius + diameter);
+            let first = if has_joined { Some(own) } else { waiting };
+            let mut candidates = first.into_iter().chain(inside.into_iter().filter(|_| has_room));
+            let at = candidates
+                .find(|&at| places.discs.iter().all(|disc| disc.center.distance(at) >= diameter))?;
+            places.free_radius = places.free_radius.min(at.distance(center) - diameter / 2.0);
+            places.discs.push(ServerDisc { server, center: at, turn: Some(turn) });
         }
         (places.free_radius >= MIN_DIAMETER + 4.0).then_some(places)
     }
@@ -76,7 +80,7 @@ impl NodePositions {
         let sine = (TAU / 2.0 / divisions as f64).sin();
         let largest = match cluster.params.named_servers && radius >= 115.0 {
             true => NAMED_DIAMETER,
-            false => (radius / 2.5).clamp(MIN_DIAMETER, 44.0),
+            false => (radius / 2.1).clamp(MIN_DIAMETER, 44.0),
         };
         let diameter = (1.9 * radius * sine / (1.0 + sine)).min(largest);
         let distance = radius - diameter / 2.0;
@@ -144,8 +148,8 @@ pub(super) fn server_style(
         } else {
             Outline::Tentative
         },
-        subtitle: name.clone(),
         name,
+        subtitle: String::new(),
         status: String::new(),
         reserves_timer_arc: false,
         ..style

@@ -6,11 +6,16 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::KEY_NAMES;
-use faultscope_scene::{HitTarget, Scene, Shape, out_of_view};
+use faultscope_scene::{HitTarget, Rect, Scene, Shape, out_of_view};
 
 use super::play;
+
+/// Twelve named keys on three named servers, which a fourth joins after 200 ms.
+const JOIN: &str = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
+                    key_names=words;clients=1;reads=slow;join_after_us=200000;leave_after_us=0;batch_keys=1";
+/// The size of the diagram on a phone during an exercise.
+const PHONE: (f64, f64) = (390.0, 320.0);
 
 fn scene(session: &Session, (width, height): (f64, f64), lang: Lang) -> Scene {
     render(
@@ -38,7 +43,7 @@ fn texts_at(session: &Session, size: (f64, f64)) -> Vec<String> {
 
 #[test]
 fn moved_count_stays_after_the_join_and_old_servers_keep_their_places() {
-    let mut session = play(LAB.opening, 2_000_000);
+    let mut session = play(JOIN, 2_000_000);
     let mut places = Vec::new();
     for (at_us, figure, caption) in
         [(2_000_000, "3 of 12", "keys moved"), (100_000, "12", "keys on 3 servers")]
@@ -82,7 +87,7 @@ fn loads_match_node_state() {
 
 #[test]
 fn lookup_names_the_server_that_stores_the_key() {
-    let mut session = play(&format!("{};look_up=fox", LAB.opening), 2_000_000);
+    let mut session = play(&format!("{JOIN};look_up=fox"), 2_000_000);
     for (at_us, remark) in [(2_000_000, "“fox” belongs to cache-4"), (100_000, "“fox” belongs to cache-3")]
     {
         session.seek_time(at_us);
@@ -96,7 +101,7 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
         (9..=12).map(|number| format!(";@1000join.n{number};@1000do.n{number}.join")).collect();
     let small = "keys=16;key_names=words;server_names=hosts;look_up=a+rather+long+key;join_after_us=1000";
     let runs = [
-        LAB.opening.to_owned(),
+        JOIN.to_owned(),
         format!("ring:ring;r1;s1;virtual_nodes=1;{small}{joins}"),
         format!("ring:ring;r1;s1;compare=mod-n;{small}{joins}"),
         format!("ring:ring;r1;s1;compare=mod-n;keys=200;virtual_nodes=200{joins}"),
@@ -120,14 +125,14 @@ fn crowded_diagrams_have_no_overlap_or_clipping() {
 
 #[test]
 fn lookup_keeps_case_and_punctuation() {
-    let session = at(&format!("{};look_up=_0046_ox_003a_1", LAB.opening), 100_000);
+    let session = at(&format!("{JOIN};look_up=_0046_ox_003a_1"), 100_000);
     assert!(texts(&session).iter().any(|text| text.starts_with("“Fox:1” belongs to")));
 }
 
 #[test]
 fn ring_shares_even_out_with_virtual_nodes() {
     let shares = |count: u32| {
-        let spec = LAB.opening.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
+        let spec = JOIN.replace("virtual_nodes=1", &format!("virtual_nodes={count}"));
         let texts = texts(&at(&spec, 2_000_000));
         let range = texts.iter().find_map(|text| text.strip_prefix("Ring shares: ")?.strip_suffix('%'));
         let (low, high) = range.and_then(|range| range.split_once('–')).unwrap();
@@ -139,20 +144,75 @@ fn ring_shares_even_out_with_virtual_nodes() {
 
 #[test]
 fn small_diagrams_show_key_counts_and_names() {
-    for spec in [LAB.opening, "ring:ring;r1;s1;leave_after_us=0"] {
+    for spec in [JOIN, "ring:ring;r1;s1;leave_after_us=0"] {
         let session = at(spec, 2_400_000);
         // A 346-pixel embed, and the two views of a phone in landscape.
         for size in [(346.0, 351.0), (367.0, 342.0), (431.0, 342.0)] {
             let texts = texts_at(&session, size);
             for node in session.world().servers() {
                 let count = format_thousands(session.variant().state(node)["owned_count"].as_u64().unwrap());
-                let prefix = if spec == LAB.opening { "cache-" } else { "n" };
+                let prefix = if spec == JOIN { "cache-" } else { "n" };
                 let expected = format!("{prefix}{}: {count}", node.id.number());
                 assert!(texts.iter().any(|text| text.starts_with(&expected)), "{expected} in {texts:?}");
             }
-            for name in KEY_NAMES.into_iter().filter(|_| spec == LAB.opening) {
+            for name in KEY_NAMES.into_iter().filter(|_| spec == JOIN) {
                 assert!(texts.iter().any(|text| text == name), "{name} at {size:?}");
             }
         }
+    }
+}
+
+fn body(session: &Session, size: (f64, f64), number: u16) -> Rect {
+    let target = HitTarget::Node(NodeId::server(number).code());
+    scene(session, size, Lang::En).body_of(target).expect("the server should be drawn")
+}
+
+#[test]
+fn named_servers_never_show_their_ids() {
+    for (at_us, size) in [100_000, 2_000_000].into_iter().flat_map(|at| [(at, (860.0, 520.0)), (at, PHONE)]) {
+        let texts = texts_at(&at(JOIN, at_us), size);
+        for number in 1..=4 {
+            assert!(texts.contains(&format!("cache-{number}")), "{size:?} at {at_us}: {texts:?}");
+            assert!(!texts.contains(&format!("n{number}")), "{size:?} at {at_us}: {texts:?}");
+        }
+    }
+}
+
+#[test]
+fn servers_keep_their_places_when_one_joins_or_leaves() {
+    let spec = format!("{JOIN};@1000000do.n4.leave");
+    for size in [(860.0, 520.0), PHONE] {
+        let [waiting, joined, left] = [100_000, 900_000, 2_000_000].map(|at_us| at(&spec, at_us));
+        assert_eq!(body(&waiting, size, 1), body(&joined, size, 1));
+        assert_ne!(body(&waiting, size, 4).center(), body(&joined, size, 4).center());
+        assert!(body(&left, size, 4).center().distance(body(&joined, size, 4).center()) < 1.0);
+    }
+    assert!(texts(&at(&spec, 2_000_000)).iter().any(|text| text == "clockwise to cache-3"));
+}
+
+#[test]
+fn compared_ring_has_large_separate_servers_on_a_phone() {
+    let session = at("ring:ring;r1;s1;compare=mod-n;clients=1;leave_after_us=0", 2_000_000);
+    let bodies = [1, 2, 3, 4, 5, 6, 7, 8].map(|number| body(&session, PHONE, number));
+    for (index, disc) in bodies.iter().enumerate() {
+        assert!(disc.width >= 30.0, "{disc:?}");
+        assert!(bodies[..index].iter().all(|other| other.center().distance(disc.center()) > disc.width));
+    }
+}
+
+#[test]
+fn summary_and_diagram_tell_moved_keys_from_missing_keys() {
+    // With two replicas, some keys change to an owner that already has a copy.
+    let spec =
+        "ring:mod-n;r1;s2;leave_after_us=0;join_after_us=0;batch_keys=5;@200000join.n8;@200000do.n8.join";
+    let session = at(spec, 222_000);
+    let holds = |text: &str| {
+        let predicate = session.parse_predicate(text).unwrap();
+        predicate.holds(&session, session.state(), None).is_some()
+    };
+    assert!(holds("run.moved_keys = 1748 and run.missing_keys = 1503 and run.needless_moves = 1498"));
+    let texts = texts(&session);
+    for expected in ["1,748 of 2,000", "Missing from their owner: 1,503", "Needless moves: 1,498"] {
+        assert!(texts.iter().any(|text| text == expected), "{expected} in {texts:?}");
     }
 }
