@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
+use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::commit::{
     Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State, TransferPart,
     TransferRejectReason, Vote,
@@ -46,12 +47,17 @@ pub(super) fn bank_letter(bank: NodeId) -> String {
     ('A'..='Z').nth(usize::from(bank.number().saturating_sub(2))).unwrap_or('?').to_string()
 }
 
-/// Formats an amount of money, such as `$20`.
+/// Formats an amount of money, such as `$20`, `$3,200` or `$1M`.
 pub(super) fn dollars(amount: i64) -> String {
-    if amount < 0 { signed_dollars(amount) } else { format!("${amount}") }
+    const MILLION: u64 = 1_000_000;
+    let (sign, size) = (if amount < 0 { "−" } else { "" }, amount.unsigned_abs());
+    match size > 0 && size.is_multiple_of(MILLION) {
+        true => format!("{sign}${}M", format_thousands(size / MILLION)),
+        false => format!("{sign}${}", format_thousands(size)),
+    }
 }
 
 /// Formats a change in balance, such as `+$20` or `−$40`.
 pub(super) fn signed_dollars(amount: i64) -> String {
-    format!("{}${}", if amount < 0 { '−' } else { '+' }, amount.unsigned_abs())
+    format!("{}{}", if amount < 0 { "" } else { "+" }, dollars(amount))
 }

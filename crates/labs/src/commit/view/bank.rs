@@ -1,4 +1,4 @@
-//! A bank: the account that a transfer uses, its lock and pending change, and the bank's vote or decision.
+//! A bank: its money, its locks and pending change, and its vote or decision.
 
 use faultscope_framework::lab::appearance::Outline;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
@@ -8,25 +8,24 @@ use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::MONEY;
 use super::history::Transfer;
+use super::money::Money;
 use crate::commit::Node;
 use crate::commit::query::{self, TransactionStatus};
 use crate::commit::strings::{self, bank_letter, dollars, signed_dollars};
 
-/// The smallest balance that fills the stack of coins, in dollars.
-const FULL_STACK: i64 = 150;
-
-/// Draws a bank. If `names_account` is set, the balance is labelled with its account number.
+/// Draws a bank whose accounts hold `balance` dollars together.
 pub(super) fn draw(
     diagram: &mut Diagram<'_>,
     rect: Rect,
     node: Node<'_>,
     transfer: Option<&Transfer>,
-    names_account: bool,
+    balance: i64,
+    money: &Money,
 ) {
     let lang = diagram.lang();
     let part = transfer.and_then(|transfer| transfer.part(node.id));
     let transfer = transfer.filter(|_| part.is_some());
-    let (account, amount) = part.map_or((1, 0), |part| (part.account, part.amount));
+    let amount = part.map_or(0, |part| part.amount);
     let status = transfer.and_then(|transfer| transfer_status(node, transfer));
     let is_aborted =
         matches!(status, Some(TransactionStatus::Aborted | TransactionStatus::AbortedUnilaterally));
@@ -51,24 +50,18 @@ pub(super) fn draw(
     }
     let mut inside = diagram.node(node.id, rect, &style);
 
-    let balance = query::durable_balance(node, account);
+    let has_several_accounts = money.accounts > 1;
     let is_pending = status.is_some() && status != Some(TransactionStatus::Committed) && !is_aborted;
     let is_pending = is_pending && transfer.is_some_and(|transfer| holds_changes(node, transfer));
-    let is_locked =
-        node.machine().and_then(Commit::as_participant).is_some_and(|bank| bank.locks.contains_key(&account));
+    let locks = node.machine().and_then(Commit::as_participant).map_or(0, |bank| bank.locks.len());
+    let is_locked = locks > 0;
     let lock_color = if is_blocked { ColorToken::Warn } else { ColorToken::InkSoft };
     let mut widgets = diagram.widgets(node.id);
     let has_coins = inside.width >= 66.0 && inside.height >= 44.0;
     if has_coins {
         let column = inside.take_left((0.36 * inside.width).min(70.0));
         let stack = column.centered(56.0, column.height - 4.0);
-        let full = FULL_STACK.max(balance + amount.max(0));
-        widgets.coins(
-            stack,
-            balance.unsigned_abs(),
-            if is_pending { amount } else { 0 },
-            full.unsigned_abs(),
-        );
+        widgets.coins(stack, balance.unsigned_abs(), if is_pending { amount } else { 0 }, money.full_stack());
         if is_locked {
             let radius = (0.25 * stack.width).clamp(9.0, 14.0);
             let at = stack.at(1.0, 1.0) - Point::new(0.6 * radius, radius);
@@ -80,30 +73,26 @@ pub(super) fn draw(
         inside.take_left((0.1 * inside.width).min(12.0));
     }
 
-    let mut text = inside.centered(inside.width, if names_account { 104.0 } else { 88.0 });
+    let mut text = inside.centered(inside.width, if has_several_accounts { 104.0 } else { 88.0 });
     let anchor = if has_coins { Anchor::Start } else { Anchor::Middle };
     let small = font::BODY.anchored(anchor);
-    if names_account && text.height >= 70.0 {
-        let number = account.to_string();
-        let label = strings::ACCOUNT.fill(lang, &[("account", &number)]);
-        widgets.first_fitting(
-            text.take_top(16.0),
-            &[&label, &format!("#{number}")],
-            small,
-            ColorToken::Quiet,
-        );
-    }
+    let has_caption = has_several_accounts && text.height >= 70.0;
     let color = if is_wrong { ColorToken::Danger } else { ColorToken::Ink };
     let width = text.width;
-    let fitted =
-        |label: String| if font::CAPTION.width_of(&label) > width { label.replace('$', "") } else { label };
+    let fitted = |label: String| {
+        if font::CAPTION.width_of(&label) > width { label.replace(['$', ','], "") } else { label }
+    };
     widgets.value(
-        text.take_top((0.45 * text.height).max(14.0)),
+        text.take_top((0.45 * (text.height - if has_caption { 16.0 } else { 0.0 })).max(14.0)),
         &fitted(dollars(balance)),
         30.0,
         anchor,
         color,
     );
+    if has_caption {
+        let caption = strings::IN_ACCOUNTS.fill(lang, &[("count", &money.accounts.to_string())]);
+        widgets.first_fitting(text.take_top(16.0), &[&caption], small, ColorToken::Quiet);
+    }
     let mut row = text.take_top(Chip::HEIGHT.min(text.height - if has_coins { 0.0 } else { 10.0 }));
     if is_pending || is_wrong {
         let chip = Chip::new(fitted(signed_dollars(amount)), MONEY).with_state(if is_wrong {
@@ -121,10 +110,18 @@ pub(super) fn draw(
         (status, transfer.and_then(|transfer| transfer.yes_votes.get(&node.id)))
     {
         let was = strings::WAS.fill(lang, &[("amount", &dollars(before))]);
-        widgets.first_fitting(row, &[&was, &signed_dollars(amount)], small, ColorToken::InkSoft);
+        // The earlier balance is that of one account, and could not be compared with the sum of several.
+        let choices = [was.as_str(), &signed_dollars(amount)];
+        widgets.first_fitting(row, &choices[usize::from(has_several_accounts)..], small, ColorToken::InkSoft);
     }
     if is_locked && has_coins {
-        widgets.first_fitting(text, &[strings::LOCKED.get(lang)], small, lock_color);
+        let label = if has_several_accounts { strings::SOME_LOCKED } else { strings::LOCKED };
+        widgets.first_fitting(
+            text,
+            &[&label.fill(lang, &[("count", &locks.to_string())])],
+            small,
+            lock_color,
+        );
     } else if is_locked {
         widgets.icon(text.centered(16.0, 16.0), Icon::Lock, lock_color);
     }

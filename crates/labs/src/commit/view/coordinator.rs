@@ -168,9 +168,12 @@ fn summarize_votes(
         transfer.has_begun && !is_known && count(VoteState::Missing) == tally.len()
     });
     let has_ended = transfer.is_some_and(|transfer| transfer.has_ended);
+    let has_counted_vote = transfer.is_some_and(|transfer| transfer.has_counted_vote);
     let (long, short) = match node.machine() {
         _ if has_forgotten && has_ended => (strings::VOTES_DISCARDED, strings::NO_VOTES),
-        _ if has_forgotten && node.role() == ACCEPTOR => (strings::NO_VOTES, strings::NO_VOTES),
+        _ if has_forgotten && (node.role() == ACCEPTOR || !has_counted_vote) => {
+            (strings::NO_VOTES, strings::NO_VOTES)
+        }
         None if has_forgotten => (strings::VOTES_LOST_IN_CRASH, strings::VOTES_LOST),
         Some(_) if has_forgotten => (strings::NO_RECORD_OF_VOTES, strings::NO_VOTES),
         _ if count(VoteState::No) > 0 => (strings::ONE_NO_IS_ENOUGH, strings::YES_VOTES),

@@ -20,6 +20,8 @@ const MAX_COMMITTED: usize = 32;
 pub(super) struct Transfer {
     pub(super) id: TransactionId,
     pub(super) parts: Vec<TransferPart>,
+    /// Whether the payer had less than the transfer's amount when it was requested.
+    pub(super) is_overdraft: bool,
     /// Whether the coordinator has requested votes.
     pub(super) has_begun: bool,
     /// Whether the coordinator declined the transfer because it was addressed to an earlier incarnation.
@@ -31,6 +33,8 @@ pub(super) struct Transfer {
     /// The banks that voted YES, each with its account's balance at the time.
     pub(super) yes_votes: VecMap<NodeId, i64>,
     pub(super) no_votes: VecSet<NodeId>,
+    /// Whether any vote has reached a node that collects them.
+    pub(super) has_counted_vote: bool,
     /// Each server's latest decision.
     pub(super) decisions: VecMap<NodeId, Decision>,
     /// A server that changed its decision.
@@ -44,16 +48,22 @@ pub(super) struct Transfer {
 }
 
 impl Transfer {
-    fn new(id: TransactionId, parts: &[TransferPart]) -> Self {
+    fn new(world: World<'_>, id: TransactionId, parts: &[TransferPart]) -> Self {
+        let overdraws = |part: &TransferPart| {
+            let balance = |bank| query::durable_balance(bank, part.account);
+            world.node(part.participant).is_some_and(|bank| balance(bank).saturating_add(part.amount) < 0)
+        };
         Self {
             id,
             parts: parts.to_vec(),
+            is_overdraft: parts.first().is_some_and(overdraws),
             has_begun: false,
             is_stale: false,
             has_pre_committed: false,
             has_ended: false,
             yes_votes: VecMap::new(),
             no_votes: VecSet::new(),
+            has_counted_vote: false,
             decisions: VecMap::new(),
             reversed_by: None,
             backups: VecSet::new(),
@@ -155,7 +165,7 @@ impl TransferHistory {
         if followed_client(world) == Some(id.client) {
             self.violated = None;
         }
-        self.transfers.push(Transfer::new(id, parts));
+        self.transfers.push(Transfer::new(world, id, parts));
     }
 
     fn decide(&mut self, world: World<'_>, node: NodeId, id: TransactionId, decision: Decision) {
@@ -221,6 +231,13 @@ impl History<Commit> for TransferHistory {
         }
         for note in step.notes() {
             self.on_note(world, node, note, step.at_us);
+        }
+        if let Some(coordinator) = node.machine().and_then(Commit::as_coordinator) {
+            for transfer in &mut self.transfers {
+                let txn = coordinator.transactions.get(&transfer.id);
+                transfer.has_counted_vote |= coordinator.slots.contains_key(&transfer.id)
+                    || txn.is_some_and(|txn| txn.votes.values().any(Option::is_some));
+            }
         }
         if let Some(
             &reply @ (Reply::Committed { transaction }

@@ -5,6 +5,7 @@ mod bank;
 mod coordinator;
 mod fields;
 mod history;
+mod money;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
@@ -17,14 +18,16 @@ use faultscope_framework::lab::units::format_time;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
-    TransactionId, TransferPart, Variant, Vote,
+    TransactionId, Variant, Vote,
 };
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
+use faultscope_scene::{ColorToken, Rect};
+use serde_json::{Map, Value};
 
 use self::history::{Transfer, TransferHistory, followed_client};
+use self::money::Money;
 use super::model::CommitModel;
 use super::query::{self, TransactionStatus, transaction_to_epoch};
-use super::strings::{self, bank_letter, command, command_name, dollars, setting, signed_dollars};
+use super::strings::{self, bank_letter, command, command_name, dollars, signed_dollars};
 use super::{Node, World};
 
 /// The colour of money, which matches the coins.
@@ -144,13 +147,14 @@ impl LabView for CommitModel {
     }
 
     fn draw(&self, world: World<'_>, history: &TransferHistory, diagram: &mut Diagram<'_>) {
-        let (Some(coordinator), Some(params)) = (world.servers().next(), world.params()) else { return };
+        let money = Money::new(world, history, diagram.settings());
+        let (Some(coordinator), Some(money)) = (world.servers().next(), money) else { return };
         let with_role = |role| world.servers().filter(|node| node.role() == role).collect::<Vec<_>>();
         let (banks, acceptors) = (with_role(PARTICIPANT), with_role(ACCEPTOR));
         let mut layout = Layout::new(diagram, acceptors.len(), banks.len());
         let focus = history.focus(world);
 
-        draw_phases(diagram, layout.phases, coordinator, focus);
+        draw_phases(diagram, layout.phases, world, coordinator, focus);
         draw_clients(diagram, &layout, world, focus);
         coordinator::draw(diagram, layout.coordinator, coordinator, focus, &banks);
         let (columns, gap) = match diagram.is_wide() {
@@ -172,17 +176,16 @@ impl LabView for CommitModel {
             diagram.link(coordinator.id, acceptor.id);
         }
 
-        // Random transfers use every account, so the selection of accounts keeps changing.
-        let has_other_accounts = params.accounts > 1 && diagram.settings().read(setting::TRANSFERS) > 0;
         let gap = if diagram.is_wide() { 0.2 * layout.banks.width / banks.len() as f64 } else { 6.0 };
-        for (index, &node) in banks.iter().enumerate() {
+        for (index, (&node, &balance)) in banks.iter().zip(&money.balances).enumerate() {
             let blocked = query::blocked_transaction(node).and_then(|id| history.transfer(id));
             bank::draw(
                 diagram,
                 layout.banks.column(index, banks.len(), gap),
                 node,
                 blocked.or(focus),
-                has_other_accounts,
+                balance,
+                &money,
             );
             diagram.link(coordinator.id, node.id);
         }
@@ -205,7 +208,32 @@ impl LabView for CommitModel {
             }
             _ => {}
         }
-        draw_total(diagram, layout.footer, &banks, history, has_other_accounts);
+        money.draw_total(diagram, layout.footer);
+    }
+
+    /// Returns the banks' `total` and the amount `missing` from it, in dollars, and the numbers of banks that are
+    /// `blocked` or have `committed` or `aborted` the transfer in focus.
+    fn summary(
+        &self,
+        world: World<'_>,
+        history: &TransferHistory,
+        settings: &Settings,
+    ) -> Map<String, Value> {
+        let mut figures = Map::new();
+        let Some(money) = Money::new(world, history, settings) else { return figures };
+        let banks_with = |decision| {
+            history.focus(world).map_or(0, |transfer| {
+                let decisions = transfer.parts.iter().map(|part| transfer.decisions.get(&part.participant));
+                decisions.filter(|&known| known == Some(&decision)).count() as u64
+            })
+        };
+        let mut put = |key: &str, value: Value| drop(figures.insert(key.to_owned(), value));
+        put("total", money.total().into());
+        put("missing", (money.expected() - money.total()).into());
+        put("blocked", blocked_count(world).into());
+        put("committed", banks_with(Decision::Commit).into());
+        put("aborted", banks_with(Decision::Abort).into());
+        figures
     }
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
@@ -277,7 +305,13 @@ impl LabView for CommitModel {
     }
 }
 
-fn draw_phases(diagram: &mut Diagram<'_>, rect: Rect, coordinator: Node<'_>, focus: Option<&Transfer>) {
+fn draw_phases(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    coordinator: Node<'_>,
+    focus: Option<&Transfer>,
+) {
     let variant = coordinator.params().map(|params| params.variant).unwrap_or_default();
     let is_aborted = focus.is_some_and(|transfer| {
         transfer.has_decision(Decision::Abort) && !transfer.has_decision(Decision::Commit)
@@ -288,21 +322,35 @@ fn draw_phases(diagram: &mut Diagram<'_>, rect: Rect, coordinator: Node<'_>, foc
         Variant::PaxosCommit => [(1, strings::PHASE_PREPARE), (0, strings::PHASE_CONSENSUS), (2, outcome)],
         _ => [(1, strings::PHASE_PREPARE), (0, strings::PHASE_DECIDE), (2, outcome)],
     };
+    let begun = focus.filter(|transfer| transfer.has_begun);
+    let current = begun.map(|transfer| current_phase(transfer, coordinator, variant));
+    let is_skipped = current > Some(1) && begun.is_some_and(|it| !has_run_middle_phase(world, it, variant));
     let lang = diagram.lang();
     let names_in = |template: LocalizedText| {
-        phases.map(|(number, name)| match number {
+        let mut names = phases.map(|(number, name)| match number {
             0 => name.get(lang).to_owned(),
             _ => template.fill(lang, &[("number", &number.to_string()), ("name", name.get(lang))]),
-        })
+        });
+        if is_skipped {
+            names[1] = strings::PHASE_SKIPPED.fill(lang, &[("name", &names[1])]);
+        }
+        names
     };
     let mut names = names_in(strings::PHASE);
     if names.iter().map(|name| font::BODY.bold().width_of(name) + 4.0).sum::<f64>() > rect.width {
         names = names_in(strings::PHASE_SHORT);
     }
-    let current = focus
-        .filter(|transfer| transfer.has_begun)
-        .map(|transfer| current_phase(transfer, coordinator, variant));
-    diagram.widgets(None).phases(rect, &names.each_ref().map(String::as_str), current);
+    let names = names.each_ref().map(String::as_str);
+    diagram.widgets(None).phases_skipping(rect, &names, current, is_skipped.then_some(1));
+}
+
+/// Returns whether a decided transfer was pre-committed in 3PC, or otherwise decided by a node that is not a bank.
+fn has_run_middle_phase(world: World<'_>, transfer: &Transfer, variant: Variant) -> bool {
+    let is_leader = |id: &NodeId| world.node(*id).is_some_and(|node| node.role() != PARTICIPANT);
+    match variant {
+        Variant::ThreePhase => transfer.has_pre_committed,
+        _ => transfer.decisions.keys().any(is_leader),
+    }
 }
 
 /// Returns the index of a transfer's phase, or 3 once it has finished.
@@ -350,16 +398,20 @@ fn draw_clients(diagram: &mut Diagram<'_>, layout: &Layout, world: World<'_>, fo
         diagram.link(node.id, NodeId::server(1));
     }
     if let Some(transfer) = focus {
-        let description = describe(diagram, &transfer.parts);
+        let description = describe(diagram, transfer);
         diagram.widgets(None).paragraph(layout.request, &description, font::TITLE, ColorToken::Ink);
     }
 }
 
 /// Describes a transfer, as in "A pays $20 each to B, C". Every payee receives the same amount.
-fn describe(diagram: &Diagram<'_>, parts: &[TransferPart]) -> String {
+fn describe(diagram: &Diagram<'_>, transfer: &Transfer) -> String {
     let lang = diagram.lang();
     let name = |bank: NodeId| diagram.custom_name(bank).map_or_else(|| bank_letter(bank), str::to_owned);
-    let [payer, payees @ ..] = parts else { return String::new() };
+    let [payer, payees @ ..] = &transfer.parts[..] else { return String::new() };
+    if transfer.is_overdraft {
+        let amount = dollars(payer.amount.saturating_neg());
+        return strings::OVERDRAWS.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount)]);
+    }
     let amount = dollars(payees.first().map_or(0, |part| part.amount));
     let banks: VecSet<NodeId> = payees.iter().map(|part| part.participant).collect();
     let to = strings::list(banks.iter().copied().map(name), lang);
@@ -383,7 +435,7 @@ fn headline(
         Some(transfer) if transfer.has_conflict() => return violation(strings::CONFLICTING_DECISIONS),
         _ => {}
     }
-    let count = world.servers().filter_map(query::blocked_transaction).count();
+    let count = blocked_count(world);
     let since_us = history.oldest_blocked(world)?.blocked_us?;
     let figure = if count == 1 { strings::ONE_BANK_BLOCKED } else { strings::BANKS_BLOCKED };
     Some((
@@ -393,65 +445,8 @@ fn headline(
     ))
 }
 
-/// Draws the sum of all balances and of the committed changes that banks have yet to apply.
-fn draw_total(
-    diagram: &mut Diagram<'_>,
-    rect: Rect,
-    banks: &[Node<'_>],
-    history: &TransferHistory,
-    has_other_accounts: bool,
-) {
-    let Some(params) = banks.first().and_then(|node| node.params()) else { return };
-    let accounts = if has_other_accounts { params.accounts } else { 1 };
-    let balance =
-        |&node: &Node<'_>| (1..=accounts).map(|account| query::durable_balance(node, account)).sum();
-    let balances: Vec<i64> = banks.iter().map(balance).collect();
-    let owed = |&node: &Node<'_>| -> i64 {
-        let has_aborted = |id| {
-            history.transfer(id).and_then(|known| known.decisions.get(&node.id)) == Some(&Decision::Abort)
-        };
-        let in_doubt = query::in_doubt_on_disk(node).into_iter();
-        in_doubt
-            .filter(|&(id, _)| history.committed.contains(&id) && !has_aborted(id))
-            .map(|(_, amount)| amount)
-            .sum()
-    };
-    let (sum, pending): (i64, i64) = (balances.iter().sum(), banks.iter().map(owed).sum());
-    let expected = params.initial_balance * i64::from(accounts) * banks.len() as i64;
-
-    let lang = diagram.lang();
-    let mut result = String::new();
-    if pending != 0 {
-        let amount = strings::AMOUNT_PENDING.fill(lang, &[("amount", &dollars(pending.abs()))]);
-        result = format!(" {} {amount}", if pending < 0 { '−' } else { '+' });
-    }
-    let is_conserved = sum + pending == expected;
-    let total = match is_conserved {
-        true => dollars(expected),
-        false => strings::WRONG_TOTAL
-            .fill(lang, &[("sum", &dollars(sum + pending)), ("expected", &dollars(expected))]),
-    };
-    let terms = balances.iter().map(|&balance| dollars(balance)).collect::<Vec<_>>().join(" + ");
-    let label = if has_other_accounts { strings::ALL_ACCOUNTS } else { strings::TOTAL };
-    let line = |sum: &str| label.fill(lang, &[("sum", sum)]);
-    let choices = [
-        (!has_other_accounts).then(|| line(&format!("{terms}{result} = {total}"))),
-        (pending != 0).then(|| line(&format!("{}{result} = {total}", dollars(sum)))),
-        Some(line(&total)),
-    ];
-    let (icon, color, ink) = match is_conserved {
-        true => (Icon::Tick, ColorToken::Ok, ColorToken::Ink),
-        false => (Icon::Cross, ColorToken::Danger, ColorToken::Danger),
-    };
-    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 13.0 }).end();
-    let Some(text) = choices.iter().flatten().find(|text| font.width_of(text) + 22.0 <= rect.width) else {
-        return;
-    };
-    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
-    // The icon ends a text whose width changes at once, so it must not slide.
-    let mut widgets = diagram.widgets(None).exact();
-    widgets.icon(row.take_right(21.0), icon, color);
-    widgets.text(row, text, font, ink);
+fn blocked_count(world: World<'_>) -> u64 {
+    world.servers().filter_map(query::blocked_transaction).count() as u64
 }
 
 fn set_tint(appearance: &mut NodeAppearance, transaction: TransactionId) {

@@ -1,9 +1,12 @@
 //! Tests that compare the diagram with the nodes' state.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::commit::LAB;
 use faultscope_protocol::commit::{Commit, PARTICIPANT, ParticipantTransaction, Stable};
+use faultscope_scene::{HitTarget, Shape};
 use faultscope_sim::Status;
 
 use crate::testing::{any_contains, node_labels, random_trial};
@@ -26,17 +29,21 @@ fn diagram_matches_the_banks_under_faults() {
             );
             for node in session.world().servers().filter(|node| node.role() == PARTICIPANT) {
                 let shown = node_labels(&session, Some(node.id));
-                let account =
-                    shown.iter().find_map(|text| text.strip_prefix("account ")?.parse::<u32>().ok());
-                let account = account.unwrap_or_else(|| panic!("{context}: {shown:?}"));
-                let balance = match node.durable::<Stable>() {
-                    Some(Stable::Participant(disk)) => disk.balances.get(&account).copied(),
-                    _ => None,
+                let balance = |account| match node.durable::<Stable>() {
+                    Some(Stable::Participant(disk)) => disk.balances.get(&account).copied().unwrap_or(100),
+                    _ => 100,
                 };
-                assert!(shown.contains(&format!("${}", balance.unwrap_or(100))), "{context}: {shown:?}");
+                let balance = format!("${}", (1..=8).map(balance).sum::<i64>());
+                assert!(shown.contains(&balance), "{context}: {shown:?}");
+                let has_term = |text: &String| text.starts_with("Total") && text.contains(&balance);
+                assert!(
+                    shared.iter().any(has_term) || any_contains(&shared, "blocked"),
+                    "{context}: {shared:?}"
+                );
                 let bank = node.machine::<Commit>().and_then(Commit::as_participant);
-                let is_locked = bank.is_some_and(|bank| bank.locks.contains_key(&account));
-                assert_eq!(shown.contains(&"locked".to_owned()), is_locked, "{context}: {shown:?}");
+                let locks = bank.map_or(0, |bank| bank.locks.len());
+                let is_locked = locks > 0;
+                assert_eq!(shown.contains(&format!("{locks} locked")), is_locked, "{context}: {shown:?}");
                 let is_blocked = node.status == Status::Up
                     && bank.is_some_and(|bank| {
                         bank.transactions.values().any(ParticipantTransaction::is_blocked)
@@ -65,4 +72,52 @@ fn diagram_marks_the_bank_that_violates_atomicity() {
     let is_marked =
         |number| any_contains(&node_labels(&session, Some(NodeId::server(number))), "not applied");
     assert_eq!([2, 3, 4].map(is_marked), [false, false, true]);
+}
+
+fn at(spec: &str, at_us: u64) -> Session {
+    let mut session = faultscope_labs::catalogue::open_at_start(spec).expect("the run spec should parse");
+    session.advance(at_us, 10_000);
+    session
+}
+
+#[test]
+fn overdraft_is_named_and_leaves_equal_balances_with_equal_stacks() {
+    let session = at("commit:2pc;r1;s1;participants=8;clients=3", 184_000);
+    let shared = node_labels(&session, None).join(" ");
+    assert!(shared.contains("H tries to pay $4M, more than it has"), "{shared}");
+    let options =
+        RenderOptions { width: 1_000.0, height: 520.0, now_us: 184_000, ..RenderOptions::default() };
+    let scene = render(&session, &options);
+    let coins = [2, 3, 4, 5, 6, 7, 8, 9].map(|number| {
+        let bank = HitTarget::Node(NodeId::server(number).code());
+        scene.marks().filter(|mark| mark.hit_target == bank && matches!(mark.shape, Shape::Path(_))).count()
+    });
+    assert!(coins[0] >= 8 && coins.iter().all(|&count| count == coins[0]), "{coins:?}");
+}
+
+#[test]
+fn phase_that_never_ran_is_drawn_as_skipped() {
+    let run =
+        "r1;s1;participants=2;clients=1;transfers=0;latency_us=10000-10000;@10000do.c1.transfer.20.n2.n3";
+    for (variant, fault, skipped) in [
+        ("3pc", "", None),
+        ("3pc", ";@35000crash.n1", Some("pre-commit (skipped)")),
+        ("3pc", ";@11000do.n3.refuse", Some("pre-commit (skipped)")),
+        ("2pc", ";@11000do.n3.refuse", None),
+        ("impatient", ";@35000crash.n1", Some("Decide (skipped)")),
+    ] {
+        let shared = node_labels(&at(&format!("commit:{variant};{run}{fault}"), 900_000), None);
+        let is_shown = any_contains(&shared, skipped.unwrap_or("skipped"));
+        assert_eq!(is_shown, skipped.is_some(), "{variant}{fault}: {shared:?}");
+    }
+}
+
+#[test]
+fn crash_loses_only_votes_that_had_arrived() {
+    let run = "commit:2pc;r1;s1;participants=2;clients=1;transfers=0;latency_us=10000-10000;disk_us=5000-5000;\
+               prepare_work_us=0;@10000do.c1.transfer.20.n2.n3";
+    for (crash_us, caption) in [(40_000, "no votes"), (47_000, "votes lost in the crash")] {
+        let shown = node_labels(&at(&format!("{run};@{crash_us}crash.n1"), 60_000), NodeId::server(1));
+        assert!(any_contains(&shown, caption), "{crash_us}: {shown:?}");
+    }
 }

@@ -1,0 +1,100 @@
+//! The money in all banks: the scale of their coins and their total.
+
+use faultscope_framework::lab::diagram::Diagram;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_protocol::commit::{Decision, PARTICIPANT};
+use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
+
+use super::history::TransferHistory;
+use crate::commit::strings::{self, dollars, setting};
+use crate::commit::{Node, World, query};
+
+/// The money on the banks' disks. Amounts are in dollars.
+pub(super) struct Money {
+    /// The number of accounts that count towards a bank's balance.
+    pub(super) accounts: u32,
+    /// Each bank's balance, in ID order.
+    pub(super) balances: Vec<i64>,
+    /// The net amount of committed changes that banks have yet to apply.
+    pending: i64,
+    /// A bank's balance at the start.
+    initial: i64,
+}
+
+impl Money {
+    pub(super) fn new(world: World<'_>, history: &TransferHistory, settings: &Settings) -> Option<Self> {
+        let params = world.params()?;
+        // Only random transfers use accounts other than the first.
+        let accounts = if settings.read(setting::TRANSFERS) > 0 { params.accounts } else { 1 };
+        let banks = || world.servers().filter(|node| node.role() == PARTICIPANT);
+        let balance = |node| (1..=accounts).map(|account| query::durable_balance(node, account)).sum();
+        let owed = |node: Node<'_>| -> i64 {
+            let has_aborted = |id| {
+                history.transfer(id).and_then(|known| known.decisions.get(&node.id)) == Some(&Decision::Abort)
+            };
+            let in_doubt = query::in_doubt_on_disk(node).into_iter();
+            in_doubt
+                .filter(|&(id, _)| history.committed.contains(&id) && !has_aborted(id))
+                .map(|(_, amount)| amount)
+                .sum()
+        };
+        Some(Self {
+            accounts,
+            balances: banks().map(balance).collect(),
+            pending: banks().map(owed).sum(),
+            initial: params.initial_balance * i64::from(accounts),
+        })
+    }
+
+    /// Returns the sum of the balances and the pending changes.
+    pub(super) fn total(&self) -> i64 {
+        self.balances.iter().sum::<i64>() + self.pending
+    }
+
+    /// Returns the total at the start of the run.
+    pub(super) fn expected(&self) -> i64 {
+        self.initial * self.balances.len() as i64
+    }
+
+    /// Returns the balance that fills a stack of coins. It is the same in every bank, and doubles when one outgrows
+    /// it, so that it rarely changes.
+    pub(super) fn full_stack(&self) -> u64 {
+        let smallest = (3 * self.initial.unsigned_abs() / 2).max(1);
+        let richest = self.balances.iter().map(|balance| balance.unsigned_abs()).max().unwrap_or(0);
+        smallest * richest.div_ceil(smallest).next_power_of_two()
+    }
+
+    /// Draws the total as a sum, with a mark for whether money is conserved.
+    pub(super) fn draw_total(&self, diagram: &mut Diagram<'_>, rect: Rect) {
+        let (lang, pending) = (diagram.lang(), self.pending);
+        let mut rest = String::new();
+        if pending != 0 {
+            let amount = strings::AMOUNT_PENDING.fill(lang, &[("amount", &dollars(pending.abs()))]);
+            rest = format!(" {} {amount}", if pending < 0 { '−' } else { '+' });
+        }
+        let (sum, expected) = (dollars(self.total()), dollars(self.expected()));
+        let (total, icon, color, ink) = match self.total() == self.expected() {
+            true => (sum, Icon::Tick, ColorToken::Ok, ColorToken::Ink),
+            false => {
+                let total = strings::WRONG_TOTAL.fill(lang, &[("sum", &sum), ("expected", &expected)]);
+                (total, Icon::Cross, ColorToken::Danger, ColorToken::Danger)
+            }
+        };
+        let terms = self.balances.iter().map(|&balance| dollars(balance)).collect::<Vec<_>>().join(" + ");
+        let line = |sum: &str| strings::TOTAL.fill(lang, &[("sum", sum)]);
+        let choices = [
+            Some(line(&format!("{terms}{rest} = {total}"))),
+            (pending != 0).then(|| line(&format!("{}{rest} = {total}", dollars(self.total() - pending)))),
+            Some(line(&total)),
+        ];
+        let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 13.0 }).end();
+        let Some(text) = choices.iter().flatten().find(|text| font.width_of(text) + 22.0 <= rect.width)
+        else {
+            return;
+        };
+        let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+        let mut widgets = diagram.widgets(None);
+        widgets.icon(row.take_right(21.0), icon, color);
+        widgets.text(row, text, font, ink);
+    }
+}
