@@ -30,7 +30,7 @@ pub static LAB: Lab = Lab {
     experiments: &[&experiments::LATENCY],
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "saga:orchestrated;r1;s4;clients=1;rooms=0;t20",
-    opening: "saga:orchestrated;r1;s1;clients=1;orders=1;rooms=1",
+    opening: "saga:orchestrated;r1;s1;clients=1;rooms=1;think_us=60000-80000",
     ..strings::LAB
 };
 

@@ -1,5 +1,6 @@
 //! Localised strings generated from `saga.i18n`, and their formatting helpers.
 
+use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::saga::{Command, Message, Note, Order, Params, Reply, StepAction};
 
 include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));
@@ -16,10 +17,14 @@ pub(super) fn signed(amount: &i32) -> String {
 
 /// Formats an amount of money, such as `$300`.
 pub(super) fn dollars(amount: i32) -> String {
-    if amount < 0 { signed_dollars(amount) } else { format!("${amount}") }
+    if amount < 0 {
+        signed_dollars(amount)
+    } else {
+        format!("${}", format_thousands(amount.unsigned_abs().into()))
+    }
 }
 
 /// Formats a change in balance, such as `+$200` or `−$300`.
 pub(super) fn signed_dollars(amount: i32) -> String {
-    format!("{}${}", if amount < 0 { '−' } else { '+' }, amount.unsigned_abs())
+    format!("{}${}", if amount < 0 { '−' } else { '+' }, format_thousands(amount.unsigned_abs().into()))
 }

@@ -18,6 +18,7 @@ use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
+use serde_json::{Map, Value};
 
 use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
 use self::history::{OrderHistory, OrderRecord};
@@ -142,6 +143,18 @@ impl LabView for SagaModel {
             diagram.styled_link(previous, ORDER_SERVICE, Style::stroke(FORWARD.stroke(), 1.5));
         }
         draw_total(diagram, footer, world);
+    }
+
+    /// Returns the `price` of a trip, the `total` of all money and the part of it that is `in_transit`, in dollars.
+    fn summary(&self, world: World<'_>, _: &OrderHistory, _: &Settings) -> Map<String, Value> {
+        let money = MoneyBreakdown::from_world(world);
+        let price = world.params().map_or(0, |params| price(params.sellers));
+        let figures = [("price", price), ("total", money.sum()), ("in_transit", money.in_transit)];
+        let mut summary = Map::new();
+        for (key, amount) in figures {
+            summary.insert(key.to_owned(), amount.into());
+        }
+        summary
     }
 
     /// Labels a message with its action and the change that it makes to the balance of the service `to`.
