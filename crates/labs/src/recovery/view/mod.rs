@@ -3,6 +3,7 @@
 
 mod fields;
 mod history;
+mod money;
 mod timelines;
 
 use faultscope_core::NodeId;
@@ -12,11 +13,13 @@ use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape,
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
-use faultscope_protocol::recovery::{BankBranch, Message, OPENING_BALANCE, Order, RecoveryNode, Rule};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
+use faultscope_protocol::recovery::{Message, Order, RecoveryNode};
+use faultscope_scene::{Anchor, ColorToken, Rect};
 use faultscope_sim::Action;
+use serde_json::{Map, Value};
 
 use self::history::Timelines;
+use self::money::Money;
 use super::model::RecoveryModel;
 use super::query::{self, phase, storage};
 use super::strings::{self, branch_letter, command, dollars, evidence, property, timer_name};
@@ -26,8 +29,6 @@ use super::{Node, World};
 const MONEY: Tint = Tint::Epoch(2);
 /// The colour of checkpoints and of the messages that take them.
 const CHECKPOINT: Tint = Tint::owner(0);
-/// The smallest balance that fills the stack of coins, in dollars.
-const FULL_STACK: u32 = 160;
 /// The time for which a branch is marked after losing an acknowledged request, in microseconds.
 const VIOLATION_MARK_US: u64 = 200_000;
 
@@ -108,15 +109,23 @@ impl LabView for RecoveryModel {
             }
         }
         let gap = if is_wide { 0.36 } else { 0.16 } * row.width / count as f64;
+        let money = Money::new(world);
         let mut previous = None;
         for (index, node) in world.servers().enumerate() {
-            draw_branch(diagram, row.column(index, count, gap), node, history);
+            draw_branch(diagram, row.column(index, count, gap), node, history, money.full_stack);
             if let Some(previous) = previous.replace(node.id) {
                 diagram.link(previous, node.id);
             }
         }
         timelines::draw(diagram, area, world, history);
-        draw_total(diagram, footer, world);
+        money.draw_total(diagram, footer, world);
+    }
+
+    /// Returns the `total` of the money in running branches, in flight and in cash, in dollars.
+    fn summary(&self, world: World<'_>, _: &Timelines, _: &Settings) -> Map<String, Value> {
+        let mut figures = Map::new();
+        figures.insert("total".to_owned(), Money::new(world).total().into());
+        figures
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
@@ -181,7 +190,7 @@ impl LabView for RecoveryModel {
     }
 }
 
-fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &Timelines) {
+fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &Timelines, full_stack: u32) {
     let lang = diagram.lang();
     let log = storage(node).map_or(&[][..], |saved| &saved.log);
     let mut style = diagram.node_style(node.id, NodeShape::Bank);
@@ -235,7 +244,7 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     };
     if inside.width >= 80.0 && inside.height >= 36.0 {
         let stack = inside.take_left(0.36 * inside.width).centered(40.0, inside.height);
-        widgets.coins(stack, balance.into(), 0, FULL_STACK.max(balance).into());
+        widgets.coins(stack, balance.into(), 0, full_stack.into());
     }
     widgets.value(inside, &dollars(balance), 28.0, Anchor::Middle, ColorToken::Ink);
 }
@@ -246,70 +255,6 @@ fn has_just_lost_request(diagram: &Diagram<'_>, node: Node<'_>) -> bool {
         diagram.now_us() < at_us + VIOLATION_MARK_US
             && diagram.evidence(evidence::answers_kept::NODE) == Some(&node.id.to_string())
     })
-}
-
-/// Draws the sum of the balances, the money in flight and the cash withdrawn. It is unknown while a branch is
-/// down, and may be wrong until a rollback has reached every branch.
-fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
-    let lang = diagram.lang();
-    let branches: Vec<_> = world.servers().filter_map(|node| Some((node.id, query::branch(node)?))).collect();
-    let term = |node| query::branch(node).map_or("?".to_owned(), |branch| dollars(branch.account.balance));
-    let terms = world.servers().map(term).collect::<Vec<_>>().join(" + ");
-    let sum_of =
-        |amount: &dyn Fn(&BankBranch) -> u32| branches.iter().map(|(_, branch)| amount(branch)).sum::<u32>();
-    let in_flight: u32 = branches
-        .iter()
-        .flat_map(|&(from, sender)| {
-            branches.iter().map(move |&(to, receiver)| {
-                sender.account.link(to).sent.saturating_sub(receiver.account.link(from).received)
-            })
-        })
-        .sum();
-    let cash_held = |node: Node<'_>| match node.machine() {
-        Some(RecoveryNode::Client(client)) => client.cash,
-        _ => node.durable().map_or(0, |stable| stable.cash),
-    };
-    // Cash is debited before the client has it, and a client keeps it even if the debit is rolled back.
-    let (debited, held) = (sum_of(&|branch| branch.account.paid_out), world.clients().map(cash_held).sum());
-    let cash = debited.max(held);
-    let mut rest = String::new();
-    for (text, amount) in [(strings::AMOUNT_IN_FLIGHT, in_flight), (strings::AMOUNT_CASH, cash)] {
-        if amount > 0 {
-            rest = format!("{rest} + {}", text.fill(lang, &[("amount", &dollars(amount))]));
-        }
-    }
-    let balances = sum_of(&|branch| branch.account.balance);
-    let (sum, expected) = (balances + in_flight + cash, OPENING_BALANCE * world.servers().len() as u32);
-    let is_recovering = world.params().is_some_and(|params| params.is_enabled(Rule::UndoOrphans))
-        && branches.iter().any(|(_, branch)| !branch.saved.unacked_rollbacks.is_empty());
-    let fill =
-        |text: LocalizedText| text.fill(lang, &[("sum", &dollars(sum)), ("expected", &dollars(expected))]);
-    let is_known = branches.len() == world.servers().len();
-    let (total, icon, ink) = match sum == expected {
-        _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
-        true => (dollars(sum), Some((Icon::Tick, ColorToken::Ok)), ColorToken::Ink),
-        false if is_recovering && held <= debited => (fill(strings::ROLLING_BACK), None, ColorToken::Warn),
-        false => (fill(strings::WRONG_TOTAL), Some((Icon::Cross, ColorToken::Danger)), ColorToken::Danger),
-    };
-    let choices = [
-        format!("{terms}{rest} = {total}"),
-        if rest.is_empty() || !is_known {
-            total.clone()
-        } else {
-            format!("{}{rest} = {total}", dollars(balances))
-        },
-        total,
-    ]
-    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
-    let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
-    let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
-    let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
-    let mut widgets = diagram.widgets(None);
-    let mark = row.take_right(21.0);
-    widgets.text(row, text, font, ink);
-    if let Some((icon, color)) = icon {
-        widgets.icon(mark, icon, color);
-    }
 }
 
 /// Formats a checkpoint number, such as `C3`.

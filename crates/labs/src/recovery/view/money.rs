@@ -1,0 +1,112 @@
+//! The money in all branches: the scale of their coins and their total.
+
+use faultscope_framework::lab::diagram::Diagram;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::recovery::{OPENING_BALANCE, RecoveryNode, Rule};
+use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
+
+use crate::recovery::strings::{self, dollars};
+use crate::recovery::{Node, World, query};
+
+/// The smallest balance that fills a stack of coins, in dollars.
+const FULL_STACK: u32 = 160;
+
+/// The money that the running branches and the clients account for. Amounts are in dollars.
+pub(super) struct Money {
+    balances: u32,
+    in_flight: u32,
+    /// The cash that branches have debited.
+    debited: u32,
+    /// The cash that clients hold.
+    held: u32,
+    /// The balance that fills a stack of coins. It is the same in every branch, and doubles when one outgrows it, so
+    /// that it rarely changes.
+    pub(super) full_stack: u32,
+}
+
+impl Money {
+    pub(super) fn new(world: World<'_>) -> Self {
+        let accounts = || world.servers().filter_map(|node| Some((node.id, &query::branch(node)?.account)));
+        let in_flight = accounts().flat_map(|(from, sender)| {
+            accounts()
+                .map(move |(to, receiver)| sender.link(to).sent.saturating_sub(receiver.link(from).received))
+        });
+        let cash_held = |node: Node<'_>| match node.machine() {
+            Some(RecoveryNode::Client(client)) => client.cash,
+            _ => node.durable().map_or(0, |stable| stable.cash),
+        };
+        let richest = accounts().map(|(_, account)| account.balance).max().unwrap_or(0);
+        Self {
+            balances: accounts().map(|(_, account)| account.balance).sum(),
+            in_flight: in_flight.sum(),
+            debited: accounts().map(|(_, account)| account.paid_out).sum(),
+            held: world.clients().map(cash_held).sum(),
+            full_stack: FULL_STACK * richest.div_ceil(FULL_STACK).next_power_of_two(),
+        }
+    }
+
+    /// Returns the cash withdrawn. It is debited before the client has it, and a client keeps it even if the debit
+    /// is rolled back.
+    fn cash(&self) -> u32 {
+        self.debited.max(self.held)
+    }
+
+    /// Returns the sum of the balances, the money in flight and the cash withdrawn.
+    pub(super) fn total(&self) -> u32 {
+        self.balances + self.in_flight + self.cash()
+    }
+
+    /// Draws the total as a sum. It is unknown while a branch is down, and may be wrong until a rollback has reached
+    /// every branch.
+    pub(super) fn draw_total(&self, diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+        let lang = diagram.lang();
+        let term =
+            |node| query::branch(node).map_or("?".to_owned(), |branch| dollars(branch.account.balance));
+        let terms = world.servers().map(term).collect::<Vec<_>>().join(" + ");
+        let mut rest = String::new();
+        for (text, amount) in
+            [(strings::AMOUNT_IN_FLIGHT, self.in_flight), (strings::AMOUNT_CASH, self.cash())]
+        {
+            if amount > 0 {
+                rest = format!("{rest} + {}", text.fill(lang, &[("amount", &dollars(amount))]));
+            }
+        }
+        let (sum, expected) = (self.total(), OPENING_BALANCE * world.servers().len() as u32);
+        let branches = || world.servers().filter_map(query::branch);
+        let is_recovering = world.params().is_some_and(|params| params.is_enabled(Rule::UndoOrphans))
+            && branches().any(|branch| !branch.saved.unacked_rollbacks.is_empty());
+        let fill = |text: LocalizedText| {
+            text.fill(lang, &[("sum", &dollars(sum)), ("expected", &dollars(expected))])
+        };
+        let is_known = branches().count() == world.servers().len();
+        let (total, icon, ink) = match sum == expected {
+            _ if !is_known => ("?".to_owned(), None, ColorToken::InkSoft),
+            true => (dollars(sum), Some((Icon::Tick, ColorToken::Ok)), ColorToken::Ink),
+            false if is_recovering && self.held <= self.debited => {
+                (fill(strings::ROLLING_BACK), None, ColorToken::Warn)
+            }
+            false => {
+                (fill(strings::WRONG_TOTAL), Some((Icon::Cross, ColorToken::Danger)), ColorToken::Danger)
+            }
+        };
+        let choices = [
+            format!("{terms}{rest} = {total}"),
+            if rest.is_empty() || !is_known {
+                total.clone()
+            } else {
+                format!("{}{rest} = {total}", dollars(self.balances))
+            },
+            total,
+        ]
+        .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+        let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
+        let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
+        let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
+        let mut widgets = diagram.widgets(None);
+        let mark = row.take_right(21.0);
+        widgets.text(row, text, font, ink);
+        if let Some((icon, color)) = icon {
+            widgets.icon(mark, icon, color);
+        }
+    }
+}
