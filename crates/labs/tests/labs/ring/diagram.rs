@@ -180,7 +180,7 @@ fn named_servers_never_show_their_ids() {
 
 #[test]
 fn servers_keep_their_places_when_one_joins_or_leaves() {
-    let spec = format!("{JOIN};@1000000do.n4.leave");
+    let spec = JOIN.replace("reads=slow", "reads=none") + ";@1000000do.n4.leave";
     for size in [(860.0, 520.0), PHONE] {
         let [waiting, joined, left] = [100_000, 900_000, 2_000_000].map(|at_us| at(&spec, at_us));
         assert_eq!(body(&waiting, size, 1), body(&joined, size, 1));
