@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::{Selection, Tool};
 use faultscope_controller::view::diagram::geometry::{
-    center_of, draw_partition_line, node_centers, owning_subject, with_drag,
+    center_of, draw_partition_line, node_centers, owning_subject, target_at, with_drag,
 };
 use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
 use faultscope_core::NodeId;
@@ -23,10 +23,6 @@ use yew::NodeRef;
 
 use super::painter::Painter;
 use super::popover::Popover;
-
-/// The hit radius for touch, which gives a 44 px target.
-const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
-const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
 
 /// The smallest width and height, in scene units, at which presentation mode lays out the diagram before
 /// enlarging it. Every lab shows all of its data at this size.
@@ -231,9 +227,8 @@ impl DiagramCanvas {
 
     /// Returns the hit target at a viewport position.
     pub(crate) fn subject_at(&self, x: f64, y: f64, is_touch: bool) -> HitTarget {
-        let radius = if is_touch { TOUCH_HIT_RADIUS_PX } else { MOUSE_HIT_RADIUS_PX };
         let at = self.to_scene_point(x, y);
-        self.scene.borrow().as_ref().and_then(|scene| scene.hit_test(at, radius)).unwrap_or_default()
+        self.scene.borrow().as_ref().map(|scene| target_at(scene, at, is_touch)).unwrap_or_default()
     }
 
     /// Converts viewport coordinates to scene coordinates.

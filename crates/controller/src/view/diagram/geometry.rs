@@ -7,6 +7,36 @@ use faultscope_sim::NodePosition;
 use crate::actions;
 use crate::intent::Selection;
 
+/// The hit radius for touch, which gives a 44 px target.
+const TOUCH_HIT_RADIUS_PX: f64 = 22.0;
+const MOUSE_HIT_RADIUS_PX: f64 = 8.0;
+
+/// Returns what a pointer at a scene position points at.
+///
+/// A finger covers a small node and its surroundings, so a touch selects the nearest such node in preference to the
+/// messages, labels and badges on top of it. A touch inside a large node still selects that node.
+pub fn target_at(scene: &Scene, at: Point, is_touch: bool) -> HitTarget {
+    if !is_touch {
+        return scene.hit_test(at, MOUSE_HIT_RADIUS_PX).unwrap_or_default();
+    }
+    let hit = scene.hit_test(at, TOUCH_HIT_RADIUS_PX).unwrap_or_default();
+    let is_small = |body: Rect| body.width.max(body.height) < 2.0 * TOUCH_HIT_RADIUS_PX;
+    let owner = owning_subject(hit);
+    if matches!(owner, HitTarget::Node(_))
+        && scene.body_of(owner).is_some_and(|body| !is_small(body) && body.contains(at))
+    {
+        return hit;
+    }
+    let mut nearest = (hit, TOUCH_HIT_RADIUS_PX);
+    for (node, center) in node_centers(scene) {
+        let (node, distance) = (HitTarget::Node(node.code()), center.distance(at));
+        if distance < nearest.1 && scene.body_of(node).is_some_and(is_small) {
+            nearest = (node, distance);
+        }
+    }
+    nearest.0
+}
+
 /// Returns the custom node positions, with the drag in progress applied last.
 pub fn with_drag(stored: &[NodePosition], drag: Option<NodePosition>) -> Vec<NodePosition> {
     let others =
@@ -103,6 +133,24 @@ mod tests {
         let expected =
             vec![(NodeId::server(1), Point::new(40.0, 50.0)), (NodeId::client(1), Point::new(160.0, 50.0))];
         assert_eq!(node_centers(&scene()), expected);
+    }
+
+    #[test]
+    fn touch_selects_the_nearest_small_node() {
+        let mut scene = scene();
+        let style = Style::fill(ColorToken::Sheet);
+        for (code, x) in [(2, 82.0), (3, 96.0)] {
+            scene.pen(Layer::Nodes, HitTarget::Node(code)).circle(Point::new(x, 50.0), 10.0, style);
+        }
+        // The second node covers a part of the first, and the message a part of the second.
+        for (x, mouse, touch) in [
+            (88.0, HitTarget::Node(3), HitTarget::Node(2)),
+            (100.0, HitTarget::Message(7), HitTarget::Node(3)),
+            (68.0, HitTarget::Node(1), HitTarget::Node(1)),
+        ] {
+            let at = Point::new(x, 50.0);
+            assert_eq!([false, true].map(|is_touch| target_at(&scene, at, is_touch)), [mouse, touch], "{x}");
+        }
     }
 
     #[test]
