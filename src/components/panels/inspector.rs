@@ -6,12 +6,12 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_controller::view::panes::Pane;
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::units::{format_thousands, format_time};
+use faultscope_framework::render::diagram;
 use faultscope_framework::run::session::{Breakpoint, NodeInspection, Session};
 use faultscope_scene::ColorToken;
+use faultscope_scene::theme::css_variable;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
 use yew::prelude::*;
@@ -47,32 +47,24 @@ pub(crate) fn Inspector(props: &PanelProps) -> Html {
 }
 
 /// Renders a text-sized node icon with the same fill, border and hatching as in the diagram.
-pub(super) fn node_icon(appearance: &NodeAppearance, status: Status) -> Html {
-    let tint = match appearance.epoch {
-        0 => "epoch-none".to_owned(),
-        epoch => format!("epoch-{}", (epoch - 1) % 8 + 1),
-    };
-    let outline = match appearance.outline {
-        Outline::Plain => "plain",
-        Outline::Thick => "thick",
-        Outline::Tentative => "tentative",
-    };
-    let is_down = matches!(status, Status::Down | Status::Absent);
-    let class = classes!("disc", tint, outline, is_down.then_some("down"));
+fn node_icon(session: &Session, node: NodeId) -> Html {
+    let style = diagram::node_body_style(session, node).unwrap_or_default();
+    let paint =
+        |color: Option<ColorToken>| format!("var({})", css_variable(color.unwrap_or(ColorToken::Sheet)));
     html! {
-        <svg {class} viewBox="0 0 32 32" aria-hidden="true" focusable="false">
-            <circle class="body" cx="16" cy="16" r="11.5" />
-            if is_down {
+        <svg class="disc" viewBox="0 0 32 32" aria-hidden="true" focusable="false">
+            <circle cx="16" cy="16" r="12" fill={paint(style.fill)} stroke={paint(style.stroke)}
+                stroke-width={style.width.clamp(1.5, 3.5).to_string()} stroke-dasharray={style.dash.map(|_| "5 3.4")} />
+            if style.hatch {
                 <path class="hatch" d="M6 20.5L20.5 6M8.5 24.5L24.5 8.5M13 26.5L26.5 13" />
             }
-            <circle class="ring" cx="16" cy="16" r="13.5" />
         </svg>
     }
 }
 
-/// Renders a node's icon, name, role and status.
-pub(super) fn node_header(variant: &dyn Variant, session: &Session, node: &Node, lang: Lang) -> Html {
-    let appearance = variant.appearance(session.world(), node, lang);
+/// Renders a node's icon, `name`, role and status.
+pub(super) fn node_header(session: &Session, node: &Node, name: &str, lang: Lang) -> Html {
+    let appearance = session.variant().appearance(session.world(), node, lang);
     let state = status_label(node.status).get(lang);
     let role = if appearance.role.is_empty() || appearance.role == state {
         state.to_owned()
@@ -80,7 +72,7 @@ pub(super) fn node_header(variant: &dyn Variant, session: &Session, node: &Node,
         strings::ROLE_AND_STATUS.fill(lang, &[("role", &appearance.role), ("status", state)])
     };
     html! {
-        <div class="selection-header">{ node_icon(&appearance, node.status) }<b>{ name_and_id(session, node.id, lang) }</b><span>{ role }</span></div>
+        <div class="selection-header">{ node_icon(session, node.id) }<b>{ name }</b><span>{ role }</span></div>
     }
 }
 
@@ -100,7 +92,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
                 { step_navigation(&inspection, props) }
             </header>
             { node_picker(session, id, props) }
-            { node_header(session.variant(), session, node, lang) }
+            { node_header(session, node, &name_and_id(session, node.id, lang), lang) }
             <div class="fields" tabindex="0" role="group" aria-label={strings::STATE.get(lang)}><dl class="kv">
                 { for fields.map(|field| field_row(&field.label, &field.value, field.previous.as_ref(), is_current_step, lang)) }
             </dl></div>

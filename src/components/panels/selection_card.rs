@@ -11,7 +11,6 @@ use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
-use crate::components::diagram::list::name_and_id;
 use crate::components::icons::icon;
 use crate::strings;
 
@@ -63,7 +62,7 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 }
 
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
-    let node = session.world().node(id)?;
+    let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
     let actions = node_actions(session, id, props.lang);
     let inspect = {
         let on_intent = props.on_intent.clone();
@@ -74,7 +73,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
     };
     let content = html! {
         <>
-            { inspector::node_header(session.variant(), session, node, props.lang) }
+            { inspector::node_header(session, node, &name, props.lang) }
             <ul class="context-actions">
                 { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
                 { reset_buttons(session, id, props) }
@@ -86,7 +85,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
             </ul>
         </>
     };
-    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name_and_id(session, id, props.lang))]), content))
+    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name)]), content))
 }
 
 /// Renders buttons that reset a dragged node's position.

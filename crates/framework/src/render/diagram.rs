@@ -120,6 +120,16 @@ pub fn outline(scene: &mut Scene, target: HitTarget) {
     scene.pen(Layer::Links, HitTarget::None).identify(identity).rect(outline, corner, style);
 }
 
+/// Returns the style in which the diagram draws a node's body at the session's cursor, or `None` if it is not
+/// drawn. Only the lab's view knows it, so this renders the whole diagram.
+pub fn node_body_style(session: &Session, id: NodeId) -> Option<Style> {
+    let (width, height) = PREVIEW_LAYOUT_SIZE;
+    let options = RenderOptions { width, height, now_us: session.now_us(), ..RenderOptions::default() };
+    let scene = render(session, &options);
+    let marks = scene.layer(Layer::Nodes).iter().filter(|mark| mark.hit_target == HitTarget::Node(id.code()));
+    marks.map(|mark| mark.style).find(|style| style.stroke.is_some())
+}
+
 /// Returns the factor by which the picture is scaled after layout.
 fn zoom(options: &RenderOptions) -> f64 {
     let ratio = |(width, height): (f64, f64)| (options.width / width).min(options.height / height).max(0.01);
