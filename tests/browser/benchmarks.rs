@@ -1,12 +1,18 @@
-//! Benchmarks of simulation and seeking in the browser. Only the results are asserted. The exhaustive tier
-//! repeats them and prints the times measured in the worker.
+//! Benchmarks of simulation, seeking and playback in the browser. Only the results are asserted. The exhaustive
+//! tier repeats them, and prints the measured times.
 
 use faultscope_labs::bench::{Workload, seek_positions};
 use serde_json::{Value, json};
 
 use super::harness::{Page, View, checks, is_exhaustive};
+use super::lab_page::{now_us, wait_for_lab};
+use super::onboarding::FIRST_VISIT_JS;
 
-checks![Once(throughput_benchmark_matches_native), Once(seek_benchmark_reaches_requested_steps)];
+checks![
+    Once(throughput_benchmark_matches_native),
+    Once(seek_benchmark_reaches_requested_steps),
+    Once(frame_time_of_every_lab)
+];
 
 /// Virtual duration of a throughput run.
 const RUN_SECONDS: u64 = 600;
@@ -14,6 +20,57 @@ const RUN_SECONDS: u64 = 600;
 const ROUNDS: usize = 5;
 /// Length of the runs in the seek benchmark.
 const SEEK_RUN_STEPS: u64 = 1_000_000;
+
+/// The budget for a frame's script time in a lab's opening scenario, in milliseconds.
+const FRAME_BUDGET_MS: f64 = 2.0;
+
+/// A script that makes the harness's frames of 50 ms look like those of a 60 Hz display, so that each does as much
+/// work as it would there. `timeFrames(count)` returns the duration of each, including the renders that it causes.
+const FRAME_TIMER_JS: &str = "{
+    const request = window.requestAnimationFrame;
+    let startMs;
+    window.requestAnimationFrame = (callback) => request((nowMs) => {
+        startMs = performance.now();
+        callback(nowMs / 3);
+    });
+    window.timeFrames = async (count) => {
+        const durationsMs = [];
+        while (durationsMs.length < count) {
+            startMs = undefined;
+            await harness.advance(50);
+            if (startMs === undefined) break;
+            durationsMs.push(performance.now() - startMs);
+        }
+        return durationsMs;
+    };
+}";
+
+/// Plays each lab's opening scenario as a first-time visitor sees it. The labs take turns, so that they do not compete
+/// for the processor.
+fn frame_time_of_every_lab() {
+    let (warm_up, count) = if is_exhaustive() { (120, 600) } else { (0, 10) };
+    let view = View { width: 1280, height: 720, ..View::DESKTOP };
+    let script = format!("{FIRST_VISIT_JS}\n{FRAME_TIMER_JS}");
+    for lab in faultscope_labs::all_labs().take(if is_exhaustive() { usize::MAX } else { 1 }) {
+        let mut page = Page::open_with_script(&format!("#{}", lab.id), view, &script);
+        wait_for_lab(&mut page, lab.id);
+        let start_us = now_us(&mut page);
+        page.eval(&format!("timeFrames({warm_up})"));
+        let mut durations_ms: Vec<f64> =
+            serde_json::from_value(page.eval(&format!("timeFrames({count})"))).unwrap();
+        assert!(durations_ms.len() == count && now_us(&mut page) > start_us, "{} stopped playing", lab.id);
+        durations_ms.sort_by(f64::total_cmp);
+        let mean_ms = durations_ms.iter().sum::<f64>() / count as f64;
+        println!(
+            "{:<12} {count} frames, mean {mean_ms:.2} ms, p50 {:.1} ms, p95 {:.1} ms: the mean is {} the budget of {FRAME_BUDGET_MS} ms",
+            lab.id,
+            durations_ms[count / 2],
+            durations_ms[count * 95 / 100],
+            if mean_ms <= FRAME_BUDGET_MS { "within" } else { "OVER" }
+        );
+        page.finish();
+    }
+}
 
 fn throughput_benchmark_matches_native() {
     let mut page = Page::open("", View::DESKTOP);
