@@ -11,7 +11,8 @@ use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, Theme, View, built_site, checks};
 use super::lab_page::{
-    load_previews, skip_transition, spec_at_step, step_to_clickable_message, wait_for_lab, wait_for_step,
+    leave_step, load_previews, skip_transition, spec_at_step, step_to_clickable_message, wait_for_lab,
+    wait_for_step,
 };
 
 checks![
@@ -303,7 +304,7 @@ fn advance_lesson_until(page: &mut Page, selector: &str) -> bool {
         if current == total {
             return false;
         }
-        page.click(".lesson-nav .primary");
+        leave_step(page);
         page.wait_for(&format!("{progress_js} !== {before}"));
     }
 }

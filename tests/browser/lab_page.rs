@@ -57,6 +57,13 @@ pub(crate) fn wait_for_lesson_text(page: &mut Page) {
     page.settle();
 }
 
+/// Presses a step's main button until it leads on, which takes two presses if a question is open.
+pub(crate) fn leave_step(page: &mut Page) {
+    page.eval("document.querySelector('.lesson-nav .reveal')?.click()");
+    page.wait_for("!document.querySelector('.lesson-nav .reveal')");
+    page.eval("document.querySelector('.lesson-nav .primary').click()");
+}
+
 /// Plays the first frames of a lesson's transition or a solution, if there is one, and skips the rest.
 pub(crate) fn skip_transition(page: &mut Page) {
     page.wait_for("document.querySelector('.lesson-nav')");

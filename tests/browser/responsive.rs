@@ -7,7 +7,7 @@ use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
 
 use super::harness::{Language, Page, View, checks, is_exhaustive};
-use super::lab_page::{horizontal_overflow, wait_for_lab, wait_for_lesson_text};
+use super::lab_page::{horizontal_overflow, leave_step, wait_for_lab, wait_for_lesson_text};
 use super::onboarding::FIRST_VISIT_JS;
 
 checks![
@@ -113,7 +113,7 @@ fn dashboard_is_full_size_on_phones() {
         let view = View { width, height, reduced_motion: true, ..View::PHONE };
         let mut page = Page::open("?lesson=oncall-monday#incident", view);
         wait_for_lesson_text(&mut page);
-        page.click(".lesson .lesson-nav .primary");
+        leave_step(&mut page);
         page.wait_for(
             "document.querySelector('.on-call .console li') && document.querySelector('.commands')",
         );
@@ -142,7 +142,7 @@ fn lesson_steps_are_visible_with_diagram() {
             assert_eq!(hidden, serde_json::json!([]), "{name}");
             // Scroll to the bottom first, as a user would.
             page.eval("document.querySelector('.lesson').parentElement.scrollTop = 1e6");
-            page.click(".lesson .lesson-nav .primary");
+            leave_step(&mut page);
             page.wait_for(&format!("document.querySelectorAll('.lesson .step-dots .visited').length === {step} || !document.querySelector('.lesson .step-dots')"));
         }
         page.finish();
@@ -179,7 +179,7 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
                 clipped.push(format!("{}/{}, step {step}: {overflow} px", lab.id, lesson.id));
             }
             if step < count {
-                page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
+                leave_step(&mut page);
                 page.wait_for(&format!("document.querySelectorAll('.step-dots .visited').length === {step}"));
             }
         }
@@ -214,7 +214,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
         page.wait_for(&format!("document.querySelector('.lesson > h2')?.textContent === {title}"));
         wait_for_lesson_text(&mut page);
         while page.eval("document.querySelector('.step-dots i:last-child').className") != "current-step" {
-            page.eval("document.querySelector('.lesson .lesson-nav .primary').click()");
+            leave_step(&mut page);
             wait_for_lesson_text(&mut page);
         }
         page.wait_for("document.querySelector('.commands')");

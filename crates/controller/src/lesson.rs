@@ -111,6 +111,18 @@ impl LessonState {
     }
 }
 
+/// Returns the intent of a step's main button and of the key that continues a lesson. It reveals the answer to an open
+/// question, so that the reader does not pass it unawares.
+pub fn continue_intent(lesson: &LessonProgress) -> LessonIntent {
+    if lesson.is_in_transition() {
+        LessonIntent::Skip
+    } else if lesson.is_question_open() {
+        LessonIntent::RevealAnswers
+    } else {
+        LessonIntent::Next
+    }
+}
+
 /// The origin of the open lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LessonOrigin {

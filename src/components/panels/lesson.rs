@@ -2,7 +2,7 @@
 //! lessons. The lab page owns the state.
 
 use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
-use faultscope_controller::lesson::{LessonOrigin, LessonState};
+use faultscope_controller::lesson::{LessonOrigin, LessonState, continue_intent};
 use faultscope_controller::strings::verb_label;
 use faultscope_controller::view::icon::Icon;
 use faultscope_framework::analysis::counterexample_lessons;
@@ -18,8 +18,9 @@ use yew::prelude::*;
 use super::about::About;
 use super::annotated_text::AnnotatedText;
 use super::command::Commands;
-use super::course_links::{next_lab_link, unit_link};
-use super::{LogTablePanel, PanelProps, about};
+use super::course_links::unit_link;
+use super::lesson_end::{end_view, standalone_end_view};
+use super::{PanelProps, about};
 use crate::components::icons::icon;
 use crate::platform::{focus, host};
 use crate::state::progress;
@@ -119,10 +120,10 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                     },
                     LessonState::Failed(reason) => error_view(reason, &cx),
                     LessonState::Open(lesson) if lesson.has_ended() && (host::is_embedded() || *origin == LessonOrigin::User) => {
-                        standalone_end_view(lesson, &cx)
+                        standalone_end_view(lesson, panel)
                     }
                     LessonState::Open(lesson) if lesson.has_ended() => html! {
-                        <>{ end_view(lesson, lab, challenges, &cx) }{ lesson_list(lab, &cx) }</>
+                        <>{ end_view(lesson, challenges, panel) }{ lesson_list(lab, &cx) }</>
                     },
                     LessonState::Open(lesson) => step_view(lesson, panel, &cx),
                 }
@@ -197,70 +198,12 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
             if is_at_step && lesson.goal().is_some_and(|(goal, _)| goal.allows("do")) {
                 <Commands panel={panel.clone()} allowed_nodes={if lesson.is_diagram_hidden() { lesson.highlighted_nodes() } else { Vec::new() }} />
             }
-            // The style sheet shows this only when the sidebar is hidden.
-            if lesson.goal().is_none() && !lesson.is_diagram_hidden() { <LogTablePanel ..panel.clone() /> }
             // Counterexample walkthroughs also show the variant's pseudocode.
             if [counterexample_lessons::REPLAY_LESSON.id, counterexample_lessons::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
                 { about::pseudocode(&panel.handle.read(), lang) }
             }
             // The controls come last, so that *Next* is in the same place in every step.
             { step_controls(lesson, cx) }
-        </>
-    }
-}
-
-/// Renders the end of a lesson and suggests the next one.
-fn end_view(
-    lesson: &LessonProgress,
-    lab: &'static Lab,
-    variant_lessons: &[&'static LessonSource],
-    cx: &RenderContext,
-) -> Html {
-    let lang = cx.lang;
-    let current = lab.lessons.iter().position(|source| source.id == lesson.lesson().id);
-    // After a walkthrough, offer its hands-on challenge; otherwise offer the next uncompleted lesson.
-    let next_challenge =
-        variant_lessons.iter().copied().skip_while(|source| source.id != lesson.lesson().id).nth(1);
-    let following = lab
-        .lessons
-        .iter()
-        .skip(current.map_or(0, |current| current + 1))
-        .chain(lab.lessons.iter().take(current.unwrap_or(0)));
-    let uncompleted =
-        following.clone().find(|lesson| !progress::completed_lessons().contains(lab, lesson.id));
-    let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
-    let next_lab = next_lab_link(lab, &lesson.lesson().id, lang);
-    html! {
-        <>
-            <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
-            <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
-            <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
-            <div class="lesson-end">
-                <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
-                if let Some(link) = next_lab {
-                    { link }
-                } else if let Some(next) = next {
-                    <button type="button" class="btn primary" onclick={cx.on_click(LessonIntent::Open(next.id))}>
-                        { strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]) }
-                    </button>
-                }
-            </div>
-        </>
-    }
-}
-
-/// Renders the end of a lesson that is not being read as part of the course.
-fn standalone_end_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
-    let lang = cx.lang;
-    html! {
-        <>
-            <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
-            <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
-            <p class="narration">{ strings::STANDALONE_LESSON_ENDED_HELP.get(lang) }</p>
-            <div class="lesson-end">
-                <button type="button" class="btn leave-lesson" onclick={cx.on_click(LessonIntent::Leave)}>{ strings::LEAVE.get(lang) }</button>
-                <button type="button" class="btn" onclick={cx.on_click(LessonIntent::GoTo(0))}>{ strings::REPLAY_LESSON.get(lang) }</button>
-            </div>
         </>
     }
 }
@@ -318,6 +261,7 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
             <p class="label">{ strings::PREDICT.get(lang) }</p>
             <p class="prompt-text" id="question">{ localize(&question.text) }</p>
             <div role="group" aria-labelledby="question">{ for question.options.iter().enumerate().map(option) }</div>
+            if lesson.is_revealed() && lesson.choice().is_none() { <p class="no-prediction">{ strings::NO_PREDICTION.get(lang) }</p> }
         </div>
     }
 }
@@ -411,18 +355,22 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
     let is_back_disabled = position == 0 && host::is_embedded();
     let back = if position == 0 && !is_back_disabled { strings::LEAVE } else { strings::BACK };
     // During an animation the same button becomes Skip, so that the layout does not shift.
-    let (next, intent) = match (lesson.is_in_transition(), lesson.has_next()) {
-        (true, _) => (strings::SKIP, LessonIntent::Skip),
-        (false, true) => (strings::NEXT, LessonIntent::Next),
-        (false, false) => (strings::FINISH, LessonIntent::Next),
+    let intent = continue_intent(lesson);
+    let next = match intent {
+        LessonIntent::Skip => strings::SKIP,
+        LessonIntent::RevealAnswers => strings::SHOW_ANSWER,
+        _ if lesson.has_next() => strings::NEXT,
+        _ => strings::FINISH,
     };
+    // The options, not this button, should attract the reader's attention.
+    let class = classes!("btn", "primary", (intent == LessonIntent::RevealAnswers).then_some("reveal"));
     html! {
         <div class="lesson-nav">
             <div class="step-dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
             <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)}
                 aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
             <button type="button" class="btn" disabled={is_back_disabled} onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
-            <button type="button" class="btn primary" onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
+            <button type="button" {class} onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
         </div>
     }
 }

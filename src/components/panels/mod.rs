@@ -19,6 +19,7 @@ mod fault_sheet;
 mod inspector;
 pub(crate) mod legend_sheet;
 mod lesson;
+mod lesson_end;
 mod log_table;
 mod menu;
 mod metrics;

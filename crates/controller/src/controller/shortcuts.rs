@@ -7,7 +7,7 @@ use faultscope_sim::Action;
 use super::Controller;
 use crate::effect::Effect;
 use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tab, Tool};
-use crate::lesson::LessonState;
+use crate::lesson::{LessonState, continue_intent};
 use crate::shortcuts::Shortcut;
 use crate::view_mode::ViewMode;
 use crate::{actions, speed};
@@ -91,12 +91,8 @@ impl Controller {
     fn next_lesson_intent(&self) -> Option<LessonIntent> {
         let session = self.run.read();
         match self.lesson.state.active() {
-            // Reveal the answer before advancing, so that an audience sees it.
-            Some(lesson) if lesson.is_question_open() => Some(LessonIntent::RevealAnswers),
             _ if !self.shows_lesson_panel() => None,
-            Some(lesson) => {
-                Some(if lesson.is_in_transition() { LessonIntent::Skip } else { LessonIntent::Next })
-            }
+            Some(lesson) => Some(continue_intent(lesson)),
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About
                     && !self.layout.is_recording

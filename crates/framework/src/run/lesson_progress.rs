@@ -35,6 +35,22 @@ pub struct LessonProgress {
     has_ended: bool,
     /// The questions not yet answered and the goals not yet solved, from the step at which the lesson opened.
     open_tasks: Vec<LessonTask>,
+    predictions: Vec<Prediction>,
+}
+
+/// A question whose answer the reader has seen, with its texts as they were shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Prediction {
+    /// The zero-based index of the question's step.
+    pub step: usize,
+    /// The text of the question.
+    pub question: LocalizedString,
+    /// The option that the reader chose, or `None` if the answer was revealed without a choice.
+    pub choice: Option<LocalizedString>,
+    /// The correct option.
+    pub answer: LocalizedString,
+    /// Whether the reader chose a correct option.
+    pub is_correct: bool,
 }
 
 /// A question or goal, identified by its step's index.
@@ -54,6 +70,7 @@ impl LessonProgress {
         Self {
             player,
             open_tasks,
+            predictions: Vec::new(),
             is_in_transition: true,
             choice: None,
             is_revealed: false,
@@ -67,7 +84,11 @@ impl LessonProgress {
 
     /// Clears the state that belongs to a single step.
     fn reset_step(&mut self) {
-        *self = Self { open_tasks: std::mem::take(&mut self.open_tasks), ..Self::new(self.player.clone()) };
+        *self = Self {
+            open_tasks: std::mem::take(&mut self.open_tasks),
+            predictions: std::mem::take(&mut self.predictions),
+            ..Self::new(self.player.clone())
+        };
     }
 
     fn complete_task(&mut self, task: LessonTask) {
@@ -237,9 +258,37 @@ impl LessonProgress {
         self.complete_task(LessonTask::Question(self.position()));
     }
 
-    /// Reveals the correct answer.
-    pub const fn reveal(&mut self) {
+    /// Reveals the correct answer. The first time for a question, also records the reader's prediction.
+    pub fn reveal(&mut self) {
         self.is_revealed = true;
+        let step = self.position();
+        if self.predictions.iter().all(|prediction| prediction.step != step) {
+            let earlier = self.predictions.iter().filter(|prediction| prediction.step < step).count();
+            if let Some(prediction) = self.prediction() {
+                self.predictions.insert(earlier, prediction);
+            }
+        }
+    }
+
+    fn prediction(&self) -> Option<Prediction> {
+        let question = self.question()?;
+        let fill = |text: &LocalizedString| LocalizedString {
+            en: self.interpolate(text, Lang::En),
+            zh: self.interpolate(text, Lang::Zh),
+        };
+        let chosen = self.choice.and_then(|index| question.options.get(index));
+        Some(Prediction {
+            step: self.position(),
+            question: fill(&question.text),
+            choice: chosen.map(|option| fill(&option.text)),
+            answer: fill(&question.options.iter().find(|option| option.is_correct)?.text),
+            is_correct: chosen.is_some_and(|option| option.is_correct),
+        })
+    }
+
+    /// Returns the reader's first response to each question since the lesson was opened, in the order of the steps.
+    pub fn predictions(&self) -> &[Prediction] {
+        &self.predictions
     }
 
     /// Returns the index of the selected answer.
@@ -334,19 +383,22 @@ impl LessonProgress {
         }
     }
 
-    /// Returns the link token for this lesson and its most recently reached step.
+    /// Returns the link token for this lesson and its current step.
     pub fn link_token(&self) -> String {
-        let step = self.position() + usize::from(!self.is_in_transition);
-        Self::format_link_token(&self.lesson().id, step.max(1))
+        Self::format_link_token(&self.lesson().id, self.position() + 1)
     }
 
-    /// Returns a link that names only the lesson and step, for as long as the run's actions would reveal a fault
-    /// that the reader has yet to diagnose.
+    /// Returns a link that names only the lesson and step, and so opens at the end of the step's transition.
+    ///
+    /// There is one while the transition plays, since the run's own link would open in the middle of it, and for as
+    /// long as the run's actions would reveal a fault that the reader has yet to diagnose.
     pub fn scenario_link(&self) -> Option<String> {
         let mut later_steps = self.lesson().steps.iter().skip(self.position() + 1);
-        (self.is_diagram_hidden() || later_steps.any(|step| step.hides_diagram)).then(|| {
-            let run = self.lesson().run.clone();
-            RunSpec { actions: Vec::new(), cursor: None, panels: vec![self.link_token()], ..run }.to_string()
+        let hides_actions = self.is_diagram_hidden() || later_steps.any(|step| step.hides_diagram);
+        (hides_actions || self.is_in_transition).then(|| {
+            let mut run = self.lesson().run.clone();
+            run.actions.retain(|_| !hides_actions);
+            RunSpec { cursor: None, panels: vec![self.link_token()], ..run }.to_string()
         })
     }
 

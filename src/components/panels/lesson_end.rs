@@ -1,0 +1,115 @@
+//! The end of a lesson: its recap, the reader's predictions, a link to their solution, and what to do next.
+
+use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::url;
+use faultscope_controller::view::icon::Icon;
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson_progress::{LessonProgress, Prediction};
+use yew::prelude::*;
+
+use super::PanelProps;
+use super::copy_field::CopyField;
+use super::course_links::next_lab_link;
+use crate::components::icons::icon;
+use crate::platform::route;
+use crate::state::progress;
+use crate::strings;
+
+/// Renders the end of a lesson and suggests the next one.
+pub(super) fn end_view(
+    lesson: &LessonProgress,
+    variant_lessons: &[&'static LessonSource],
+    panel: &PanelProps,
+) -> Html {
+    let (lab, lang) = (panel.handle.read().lab(), panel.lang);
+    let current = lab.lessons.iter().position(|source| source.id == lesson.lesson().id);
+    // After a walkthrough, offer its hands-on challenge; otherwise offer the next uncompleted lesson.
+    let next_challenge =
+        variant_lessons.iter().copied().skip_while(|source| source.id != lesson.lesson().id).nth(1);
+    let following = lab
+        .lessons
+        .iter()
+        .skip(current.map_or(0, |current| current + 1))
+        .chain(lab.lessons.iter().take(current.unwrap_or(0)));
+    let uncompleted =
+        following.clone().find(|lesson| !progress::completed_lessons().contains(lab, lesson.id));
+    let next = next_challenge.or(uncompleted).or_else(|| following.clone().next());
+    html! {
+        <>
+            { summary(lesson, panel) }
+            <div class="lesson-end">
+                { button("btn", LessonIntent::Leave, strings::LEAVE.get(lang), panel) }
+                if let Some(link) = next_lab_link(lab, &lesson.lesson().id, lang) {
+                    { link }
+                } else if let Some(next) = next {
+                    { button("btn primary", LessonIntent::Open(next.id), &strings::NEXT_LESSON.fill(lang, &[("title", next.title.get(lang))]), panel) }
+                }
+            </div>
+        </>
+    }
+}
+
+/// Renders the end of a lesson that is not being read as part of the course.
+pub(super) fn standalone_end_view(lesson: &LessonProgress, panel: &PanelProps) -> Html {
+    html! {
+        <>
+            { summary(lesson, panel) }
+            <div class="lesson-end">
+                { button("btn leave-lesson", LessonIntent::Leave, strings::LEAVE.get(panel.lang), panel) }
+                { button("btn", LessonIntent::GoTo(0), strings::REPLAY_LESSON.get(panel.lang), panel) }
+            </div>
+        </>
+    }
+}
+
+fn button(class: &'static str, intent: LessonIntent, label: &str, panel: &PanelProps) -> Html {
+    let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Lesson(intent));
+    html! { <button type="button" {class} {onclick}>{ label }</button> }
+}
+
+/// Renders the heading, the recap, the predictions and the link to the solution.
+fn summary(lesson: &LessonProgress, panel: &PanelProps) -> Html {
+    let (lang, recap) = (panel.lang, &lesson.lesson().recap);
+    let has_solution =
+        !lesson.is_solution_shown() && lesson.goal().is_some_and(|(_, status)| status.is_achieved());
+    html! {
+        <>
+            <p class="label">{ lesson.interpolate(&lesson.lesson().title, lang) }</p>
+            if recap.is_empty() {
+                <h2 tabindex="-1">{ strings::LESSON_ENDED.get(lang) }</h2>
+                <p class="narration">{ strings::LESSON_ENDED_HELP.get(lang) }</p>
+            } else {
+                <h2 tabindex="-1">{ strings::RECAP.get(lang) }</h2>
+                <ul class="recap">{ for recap.iter().map(|line| html! { <li class="narration">{ lesson.interpolate(line, lang) }</li> }) }</ul>
+            }
+            if !lesson.predictions().is_empty() {
+                <div class="predictions">
+                    <h3 class="label">{ strings::YOUR_PREDICTIONS.get(lang) }</h3>
+                    <ul>{ for lesson.predictions().iter().map(|prediction| prediction_item(prediction, lang)) }</ul>
+                </div>
+            }
+            if has_solution {
+                <CopyField id="solution-link" title={strings::SOLUTION_LINK} help={strings::SOLUTION_LINK_HELP} {lang}
+                    text={route::base_url() + &url::fragment(&panel.handle.read().link())} />
+            }
+        </>
+    }
+}
+
+fn prediction_item(prediction: &Prediction, lang: Lang) -> Html {
+    let (class, glyph, outcome) = match &prediction.choice {
+        Some(_) if prediction.is_correct => ("pass", Icon::Check, strings::PREDICTION_RIGHT),
+        Some(_) => ("fail", Icon::Cross, strings::PREDICTION_WRONG),
+        None => ("skipped", Icon::Pending, strings::PREDICTION_SKIPPED),
+    };
+    // An option may be a sentence, whose full stop would clash with the surrounding one.
+    let [choice, answer] = [prediction.choice.as_ref(), Some(&prediction.answer)]
+        .map(|text| text.map_or("", |text| text.get(lang).trim_end_matches(['.', '。'])));
+    html! {
+        <li>
+            <span {class}>{ icon(glyph) }</span>
+            <p>{ prediction.question.get(lang) }<b>{ outcome.fill(lang, &[("choice", choice), ("answer", answer)]) }</b></p>
+        </li>
+    }
+}
