@@ -51,7 +51,7 @@ pub(crate) fn playback_bar_row(props: &PlaybackControlsProps) -> Html {
             { time_readout(props) }
             { step_buttons(props, false) }
             <button type="button" class="position" title={strings::SPEED.get(props.lang)} {onclick}>
-                <span class="step-readout"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
+                <span class="step-readout step-count"><b ref={props.playhead.step.clone()}></b>{ " / " }<span ref={props.playhead.total_steps.clone()}></span></span>
                 <span class="step-readout">{ speed_label(props) }</span>
             </button>
         </div>
@@ -114,7 +114,7 @@ fn step_readout(props: &PlaybackControlsProps) -> Html {
         "total" => html! { <span ref={props.playhead.total_steps.clone()}></span> },
         text => Html::from(text),
     });
-    html! { <p class="step-readout">{ for parts }</p> }
+    html! { <p class="step-readout step-count">{ for parts }</p> }
 }
 
 /// Formats a speed such as `1/20×` or `Auto`.

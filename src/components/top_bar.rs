@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::icon;
-use crate::components::panels::Menu;
 use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
+use crate::components::panels::{Menu, legend_sheet};
 use crate::components::view_switch::view_switch;
 use crate::strings;
 
@@ -22,6 +22,8 @@ pub(crate) struct TopBarProps {
     pub lang: Lang,
     pub theme: ThemeChoice,
     pub view_mode: ViewMode,
+    /// Whether to offer the diagram's legend.
+    pub has_legend: bool,
     /// Receives the user's intents.
     pub on_intent: Callback<Intent>,
 }
@@ -200,6 +202,7 @@ fn page_controls(props: &TopBarProps) -> Html {
     };
     html! {
         <div class="toolbar">
+            if props.has_legend { { legend_sheet::open_button(lang, &props.on_intent) } }
             { view_switch(props.view_mode, lang, &props.on_intent) }
             <div class="toolbar-wide">
                 { settings() }{ compare() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }{ presentation() }{ shortcuts() }
@@ -207,7 +210,13 @@ fn page_controls(props: &TopBarProps) -> Html {
             <button type="button" class="share" onclick={open(Overlay::Share)} aria-haspopup="dialog"
                 aria-label={strings::SHARE.get(lang)}>{ icon(Icon::Share) }<span>{ strings::SHARE.get(lang) }</span></button>
             <Menu class="toolbar-menu" trigger={icon(Icon::More)} name={strings::MENU.get(lang)}>
-                { settings() }{ compare() }{ shortcuts() }{ view_switch(props.view_mode, lang, &props.on_intent) }
+                { settings() }{ compare() }
+                if props.has_legend {
+                    <button type="button" class="toolbar-btn" onclick={open(Overlay::Legend)} aria-haspopup="dialog">
+                        <i class="icon legend-icon" aria-hidden="true">{ "?" }</i><span>{ strings::LEGEND_TITLE.get(lang) }</span>
+                    </button>
+                }
+                { shortcuts() }{ view_switch(props.view_mode, lang, &props.on_intent) }
                 { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
             </Menu>
         </div>

@@ -31,7 +31,7 @@ fn legend_entry(index: usize, entry: &LegendEntry) -> Html {
     html! { <li key={index}><span aria-hidden="true">{ symbol }</span><p>{ entry.description }</p></li> }
 }
 
-/// Renders the button in the diagram's corner that opens the legend.
+/// Renders the button that opens the legend.
 pub(crate) fn open_button(lang: faultscope_framework::lab::i18n::Lang, on_intent: &Callback<Intent>) -> Html {
     let onclick = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Legend)));
     let title = strings::LEGEND_TITLE.get(lang);

@@ -339,7 +339,7 @@ fn render_epoch(span: &EpochSpan, layout: Layout, marks: &[TimelineMark]) -> Htm
         <g>
             <rect x={px(span.from)} y={px(layout.bar_top)} width={px(width)} height={px(BAR_HEIGHT_PX)} {fill} stroke={color.clone()} />
             if let Some(x) = marks::label_x(span, marks) {
-                <text x={px(x)} y={px(layout.bar_top + 11.0)} fill={color}>{ &span.label }</text>
+                <text class="epoch-label" x={px(x)} y={px(layout.bar_top + 11.0)} fill={color}>{ &span.label }</text>
             }
         </g>
     }

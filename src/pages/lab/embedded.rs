@@ -16,7 +16,7 @@ use yew::prelude::*;
 use super::{LabPage, Msg};
 use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
-use crate::components::panels::assumption_warning;
+use crate::components::panels::{assumption_warning, legend_sheet};
 use crate::components::playback_controls::playback_bar_row;
 use crate::platform::{host, route};
 use crate::strings;
@@ -78,6 +78,7 @@ impl LabPage {
                     { assumption_warning(&self.controller.session().read(), "", lang) }
                     { self.view_timeline(lang, on_intent) }
                     { playback_bar_row(&self.playback_props(lang, on_intent)) }
+                    if !self.controller.is_on_call() { { legend_sheet::open_button(lang, on_intent) } }
                     <button type="button" class="restart" onclick={on_intent.reform(|_: MouseEvent| Intent::Restart)}
                         aria-label={strings::RESTART_EMBED.get(lang)} title={strings::RESTART_EMBED.get(lang)}>{ icon(Icon::Restart) }</button>
                     { full_page_link(move || handle.read().link(), lang) }

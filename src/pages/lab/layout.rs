@@ -57,6 +57,7 @@ impl LabPage {
             summary.is_some().then_some("comparing"),
             self.is_compact().then_some("compact"),
             is_on_call.then_some("on-call"),
+            (self.controller.layout().overlay == Some(Overlay::Settings)).then_some("beside-settings"),
             self.controller.visible_mode().class()
         );
         html! {
@@ -65,7 +66,7 @@ impl LabPage {
                 data-step={session.step().to_string()} data-now-us={session.now_us().to_string()}
                 data-playing={self.controller.playback().is_playing().to_string()}>
                 if !host::is_embedded() {
-                    { top_bar(&TopBarProps { handle: self.controller.session().clone(), lang, theme, view_mode: self.controller.layout().view_mode, on_intent: on_intent.clone() }) }
+                    { top_bar(&TopBarProps { handle: self.controller.session().clone(), lang, theme, view_mode: self.controller.layout().view_mode, has_legend: is_small && !is_on_call, on_intent: on_intent.clone() }) }
                 }
                 { ctx.props().error_card.clone() }
                 if let Some(notice) = self.controller.notice() {
@@ -139,7 +140,8 @@ impl LabPage {
                     { self.view_comparison_diagram(summary, label, lang) }
                     { violation_list(&session, lang, on_intent) }
                     { self.view_direct_controls(panel.clone()) }
-                    { legend_sheet::open_button(lang, on_intent) }
+                    // A small diagram has no free corner, so the top bar or the embed's playback bar has the button.
+                    if self.screen_class != ScreenClass::Phone { { legend_sheet::open_button(lang, on_intent) } }
                     { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
                     if let Some(passage) = self.controller.playback().fast_forward(&session) {
                         <p class="fast-forward">
@@ -365,7 +367,19 @@ impl LabPage {
         } else {
             LazyView::Lesson(self.lesson_props(panel))
         };
-        html! { <LazyPanel {view} /> }
+        // The diagram precedes the lesson, so Tab would otherwise pass through the rest of the page first.
+        let has_skip_link =
+            self.controller.lesson_state().active().is_some() && !self.controller.is_on_call();
+        let onclick =
+            |_: MouseEvent| focus::set_within(&gloo::utils::document_element(), ".diagram-list button");
+        html! {
+            <>
+                <LazyPanel {view} />
+                if has_skip_link {
+                    <button type="button" class="btn skip-link" {onclick}>{ strings::SKIP_TO_NODES.get(self.controller.environment.lang) }</button>
+                }
+            </>
+        }
     }
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
