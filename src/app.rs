@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_controller::intent::{HistoryInput, Intent, ThemeChoice};
-use faultscope_controller::url::Route;
-use faultscope_controller::view::embed::expand_lab_id;
+use faultscope_controller::url::{Route, expand_lab_id};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
 use faultscope_scene::Theme;
@@ -73,7 +72,7 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
         if BENCH_FRAGMENTS.contains(&spec.as_str()) {
             return None;
         }
-        if let Some(run) = open_initial(expand_lab_id(spec.clone())).await {
+        if let Some(run) = open_initial(expand_lab_id(spec.clone(), host::is_embedded())).await {
             return Some((route, run));
         }
     }
@@ -229,7 +228,7 @@ impl App {
             }
             Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => self.page = Page::Bench,
             Route::Run(spec) => {
-                if let Some(run) = self.open(expand_lab_id(spec)) {
+                if let Some(run) = self.open(expand_lab_id(spec, host::is_embedded())) {
                     run.0.restore_branches();
                     self.page = Page::Lab(run);
                 }
@@ -287,7 +286,7 @@ impl App {
                 Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => {
                     return lazy::bench_renderer().is_none().then_some(Chunk::Bench);
                 }
-                Route::Run(spec) => expand_lab_id(spec),
+                Route::Run(spec) => expand_lab_id(spec, host::is_embedded()),
                 Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
             },
             Msg::Intent(Intent::Open(spec)) => spec.clone(),

@@ -2,7 +2,7 @@
 
 {
   const lab = /^#([a-z-]+)(?::|$)/.exec(location.hash)?.[1];
-  const card = lab && document.querySelector(`.shell .lab-card[href^="#${lab}:"]`);
+  const card = lab && document.querySelector(`.shell .lab-card[href="#${lab}"]`);
   if (card) {
     const summary = document.createElement('div');
     summary.className = 'linked-lab';

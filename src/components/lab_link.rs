@@ -1,6 +1,6 @@
 //! Links that open any lab, or one of its lessons, without reloading the page.
 //!
-//! A lab's opening scenario and lessons are known only once its chunk has loaded, so a link resolves its
+//! A lab's lessons are known only once its chunk has loaded, so a link resolves its
 //! destination when it is hovered or clicked.
 
 use faultscope_controller::view::lab_link::Destination;
@@ -48,8 +48,7 @@ pub(crate) fn open(destination: Destination, lab: &'static LabSummary) {
     spawn_local(async move {
         // If the lab fails to load, navigating tries again and reports the error.
         let _ = catalogue::load_lab(lab.id).await;
-        let (lesson, spec) = destination.resolve(lab);
-        lesson.into_iter().for_each(embed::request_lesson);
-        route::navigate(&spec);
+        destination.lesson(lab).into_iter().for_each(embed::request_lesson);
+        route::navigate(lab.id);
     });
 }

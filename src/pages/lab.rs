@@ -31,7 +31,7 @@ use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
 use crate::components::timeline::Playhead;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, host};
+use crate::platform::{embed, host, route};
 use crate::state::progress;
 
 /// Properties of [`LabPage`].
@@ -251,6 +251,7 @@ fn environment(
         lang: ctx.props().lang,
         is_embedded: host::is_embedded(),
         prefers_inspect: progress::prefers_inspect(),
+        is_lab_link: route::current().is_lab_link(),
         is_phone: screen_class == ScreenClass::Phone,
         is_hidden: listeners::is_hidden(),
         prefers_reduced_motion: listeners::prefers_reduced_motion(),

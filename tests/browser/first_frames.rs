@@ -93,7 +93,8 @@ fn frame_is_first_live_frame_of_its_link(lab: &'static Lab) {
 fn frame_follows_language_screen_and_reduced_motion() {
     let lab = LABS[0];
     let chinese_phone = View { language: Language::Chinese, ..View::PHONE };
-    assert_frame_matches_diagram(lab, &format!("#{}", lab.opening), chinese_phone);
+    assert_frame_matches_diagram(lab, &format!("#{}:{}", lab.id, lab.variants[0].info().id), chinese_phone);
+    assert_frame_matches_diagram(lab, &format!("#{}", lab.id), View { reduced_motion: true, ..LAPTOP });
     assert_frame_matches_diagram(lab, &lesson_link(lab), View { reduced_motion: true, ..LAPTOP });
 }
 
@@ -115,7 +116,7 @@ fn lesson_frame_stays_while_lesson_loads() {
     page.eval("release('module')");
     page.wait_for_app();
     assert_eq!(page.eval(FRAME_TEXTS_JS), texts);
-    assert_eq!(page.eval(LIVE_TEXTS_JS), json!([null]), "the lab's default run should not be painted");
+    assert_eq!(page.eval(LIVE_TEXTS_JS), json!([null]), "the lab's opening scenario should not be painted");
     page.finish();
 }
 
@@ -125,7 +126,7 @@ fn links_to_other_runs_show_no_frame() {
     let links = [
         format!("#{id}:{default};r1;s7"),
         format!("#{id}:{other}"),
-        format!("#{opening};@1000crash.n1"),
+        format!("#{opening}"),
         format!("#{id}:{default}&vs={other}"),
         format!("#{id}&lesson=abc"),
         format!("?lesson=unknown#{id}"),

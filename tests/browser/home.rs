@@ -5,7 +5,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
-use super::lab_page::{app_data, current_step, spec_at_step, text_content, wait_for_lab};
+use super::lab_page::{app_data, current_step, final_hash, spec_at_step, text_content, wait_for_lab};
 
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),
@@ -101,10 +101,13 @@ fn search(page: &mut Page, text: &str) {
 fn card_opens_lab_and_logo_returns_home() {
     let mut page = Page::open("", View::DESKTOP);
     for lab in LABS {
-        page.click(&format!("a.lab-card[href^='#{}:']", lab.id));
+        page.click(&format!("a.lab-card[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
         let opening = faultscope_labs::open(lab.opening).unwrap().spec();
         assert_eq!(app_data(&mut page, "variant"), opening.variant.as_str());
+        assert_eq!(app_data(&mut page, "playing"), "true");
+        assert_eq!(final_hash(&mut page), format!("#{}", lab.id));
+        page.key("Space");
         for (key, value) in &opening.settings {
             page.fast_forward_until(&format!("decodeURIComponent(location.hash).includes(';{key}={value}')"));
         }

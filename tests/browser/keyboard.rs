@@ -4,9 +4,13 @@ use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
-use super::lab_page::{diagram_svg, wait_for_focus, wait_for_lab, wait_until_hatched};
+use super::lab_page::{diagram_svg, skip_transition, wait_for_focus, wait_for_lab, wait_until_hatched};
 
-checks![SampleLabs(lab_is_usable_without_mouse), Once(keys_select_and_deselect_nodes)];
+checks![
+    SampleLabs(lab_is_usable_without_mouse),
+    Once(keys_select_and_deselect_nodes),
+    Once(nodes_are_two_keys_from_lesson_buttons)
+];
 
 /// Upper bound on the Tab presses needed to reach any element.
 const MAX_TAB_PRESSES: usize = 150;
@@ -24,13 +28,11 @@ fn tab_to(page: &mut Page, selector: &str) {
 
 fn lab_is_usable_without_mouse(lab: &'static Lab) {
     let mut page = Page::open("", View::DESKTOP);
-    tab_to(&mut page, &format!("a.lab-card[href^='#{}:']", lab.id));
+    tab_to(&mut page, &format!("a.lab-card[href='#{}']", lab.id));
     page.key("Enter");
     wait_for_lab(&mut page, lab.id);
 
-    page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 3");
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 
@@ -63,5 +65,16 @@ fn keys_select_and_deselect_nodes() {
     page.key("Escape");
     page.wait_for("!document.querySelector('.diagram-list [aria-pressed=true]')");
     assert_eq!(diagram_svg(&mut page), before, "Escape should clear the selection");
+    page.finish();
+}
+
+fn nodes_are_two_keys_from_lesson_buttons() {
+    let lab = LABS[0];
+    let mut page = Page::open(&format!("?lesson={}#{}", lab.lessons[0].id, lab.id), View::DESKTOP);
+    skip_transition(&mut page);
+    page.eval("document.querySelector('.lesson-nav .primary').focus(), true");
+    page.key("Tab");
+    page.key("Enter");
+    wait_for_focus(&mut page, "[data-item=n1]");
     page.finish();
 }

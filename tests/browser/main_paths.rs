@@ -31,7 +31,6 @@ fn run_plays_crashes_rewinds_and_is_shared(lab: &'static Lab) {
     assert_eq!(page.eval(IS_PAINTED_JS), true);
 
     let start_us = now_us(&mut page);
-    page.click(".playback .play");
     page.fast_forward_until(&format!("document.querySelector('.app').dataset.nowUs > {start_us}"));
     page.click(".playback .play");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");

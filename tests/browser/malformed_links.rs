@@ -180,7 +180,7 @@ fn malformed_initial_link_offers_home_link() {
             "!document.querySelector('.error-card') && document.querySelector('.app.home-page a.lab-card')",
         );
         let lab = LABS[0];
-        page.click(&format!("a.lab-card[href^='#{}:']", lab.id));
+        page.click(&format!("a.lab-card[href='#{}']", lab.id));
         wait_for_lab(&mut page, lab.id);
         page.finish();
     }

@@ -44,7 +44,7 @@ fn shell_lists_labs_in_preferred_language() {
         let text = text.as_str().unwrap();
         for lab in LABS {
             assert!(text.contains(lab.sentence.get(lang)), "{} is not in the shell: {text}", lab.id);
-            let link = format!("document.querySelector('.lab-grid a[href=\"#{}\"]') !== null", lab.opening);
+            let link = format!("document.querySelector('.lab-grid a[href=\"#{}\"]') !== null", lab.id);
             assert_eq!(page.eval(&link), true, "{}", lab.id);
         }
         let other = if lang == Lang::En { Lang::Zh } else { Lang::En };

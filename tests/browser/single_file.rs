@@ -31,8 +31,8 @@ fn single_file_is_self_contained() {
     page.click(&format!(".lab-card[data-lab={}]", lab.id));
     wait_for_lab(&mut page, lab.id);
 
-    page.key("Space");
-    page.fast_forward_until("Number(document.querySelector('.app').dataset.step) > 20");
+    let step = current_step(&mut page);
+    page.fast_forward_until(&format!("Number(document.querySelector('.app').dataset.step) > {step}"));
     page.key("Space");
     page.wait_for("document.querySelector('.app').dataset.playing === 'false'");
 

@@ -24,7 +24,7 @@ fn site_opens_and_plays() {
         Err(_) => Page::open("", View::DESKTOP),
     };
     page.wait_for_app();
-    page.click(&format!("a[href^='#{0}:'][data-lab={0}]", LABS[0].id));
+    page.click(&format!("a.featured-run[data-lab={}]", LABS[0].id));
     wait_for_lab(&mut page, LABS[0].id);
     wait_for_lesson_text(&mut page);
     let (step, diagram) = (current_step(&mut page), diagram_svg(&mut page));
@@ -43,9 +43,9 @@ fn home_opens_in_every_view() {
 }
 
 fn lab_opens_in_every_view(lab: &'static Lab) {
-    let (links, prefix) = (&*CARD_LINKS, format!("#{}:", lab.id));
-    let link = links.iter().find(|link| link.starts_with(&prefix));
-    let link = link.unwrap_or_else(|| panic!("no card on the home page links to {prefix}: {links:?}"));
+    let (links, fragment) = (&*CARD_LINKS, format!("#{}", lab.id));
+    let link = links.iter().find(|link| **link == fragment);
+    let link = link.unwrap_or_else(|| panic!("no card on the home page links to {fragment}: {links:?}"));
     check_every_view(lab.id, link);
 }
 

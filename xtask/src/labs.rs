@@ -55,8 +55,6 @@ pub(crate) struct Lab {
     pub(crate) broken_by: Bilingual,
     #[serde(default)]
     runs_user_code: bool,
-    /// The run spec that the lab opens with.
-    pub(crate) opening: String,
     #[serde(rename = "miniature")]
     preview_run: String,
     pub(crate) variants: Vec<VariantOrExperiment>,
@@ -210,7 +208,7 @@ impl GeneratedContent {
 pub(crate) fn test_lab() -> Lab {
     let json = r#"{"id":"a","family":{"en":"Second","zh":"二"},"family_order":2,"question":{"en":"?","zh":"？"},
         "title":{"en":"A < B","zh":"甲"},"sentence":{"en":"s","zh":"句"},"problem":{"en":"p?","zh":"难"},
-        "broken_by":{"en":"w","zh":"坏"},"miniature":"a:x","opening":"a:x;s1",
+        "broken_by":{"en":"w","zh":"坏"},"miniature":"a:x",
         "variants":[
             {"id":"x","title":{"en":"X","zh":"克"},"flaw":{"en":"Bad.","zh":"坏。"},
              "code":[{"depth":0,"text":"if a < b:","wrong":false},{"depth":1,"text":"lead()","wrong":true}]},
@@ -220,6 +218,6 @@ pub(crate) fn test_lab() -> Lab {
             {"id":"two","title":{"en":"T<o","zh":"二"},"core":false,"steps":3,"questions":0,"exercise":false}],
         "redirects":[{"from":"old","to":"two","renamed":false},{"from":"first","to":"one","renamed":true}],
         "experiments":[{"id":"e","title":{"en":"E","zh":"戊"}},{"id":"f","title":{"en":"F","zh":"己"}}],
-        "terms":[{"name":{"en":"Quorum","zh":"法定人数"},"sentence":{"en":"Enough.","zh":"够了。"},"lesson":"one"}]}"#;
+        "terms":[{"name":{"en":"Quorum","zh":"多数派"},"sentence":{"en":"Enough.","zh":"够了。"},"lesson":"one"}]}"#;
     serde_json::from_str(json).unwrap()
 }

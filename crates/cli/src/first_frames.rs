@@ -7,7 +7,8 @@
 //! | Name | Frame |
 //! |---|---|
 //! | `LAB/default` | The start of the default variant with default settings |
-//! | `LAB/opening` | The start of the lab's opening run |
+//! | `LAB/opening` | The moment from which the lab's opening scenario plays |
+//! | `LAB/opening.reduced-motion` | The same moment, paused |
 //! | `LAB/lessons/ID` | The start of the transition to the lesson's first step |
 //! | `LAB/lessons/ID.reduced-motion` | The end of that transition, which reduced motion skips |
 //! | `LAB/featured` | A preview on the home page |
@@ -22,6 +23,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::opening;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Mark, Point, Shape, SvgOptions, Theme, svg};
@@ -56,14 +58,15 @@ pub(crate) fn execute(featured: &[(u64, String)], out: &mut dyn Write) -> Result
 
 fn lab_frames(lab: &'static Lab) -> Result<String, CliError> {
     let default = RunSpec::new(lab.id, lab.variants[0].info().id).to_string();
-    let mut lines = String::new();
-    for (name, spec) in [("default", default.as_str()), ("opening", lab.opening)] {
-        let mut session = faultscope_labs::catalogue::open_at_start(spec)?;
-        session.prepare_for_display();
-        session.continue_loading(u64::MAX);
-        let options = RenderOptions { is_paused: true, ..RenderOptions::default() };
-        lines += &render_diagram(name, &session, &options, &[]);
-    }
+    let mut session = faultscope_labs::catalogue::open_at_start(&default)?;
+    session.prepare_for_display();
+    session.continue_loading(u64::MAX);
+    let paused = RenderOptions { is_paused: true, ..RenderOptions::default() };
+    let mut lines = render_diagram("default", &session, &paused, &[]);
+    let mut session = faultscope_labs::open(lab.opening)?;
+    opening::seek_start(&mut session);
+    lines += &render_diagram("opening", &session, &RenderOptions::default(), &[]);
+    lines += &render_diagram("opening.reduced-motion", &session, &paused, &[]);
     for lesson in lab.lessons {
         lines += &lesson_frames(lab, lesson)?;
     }

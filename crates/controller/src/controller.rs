@@ -8,6 +8,7 @@ mod embed;
 mod gestures;
 mod intents;
 mod lessons;
+mod opening;
 mod player;
 mod publish;
 mod run_until;
@@ -21,6 +22,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget};
 use faultscope_framework::run::session::Session;
+use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
 use player::Player;
 use publish::Cause;
@@ -51,6 +53,8 @@ pub struct Controller {
     layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
     clip: Option<Clip>,
+    /// The opening scenario, for as long as it plays untouched.
+    opening: Option<RunSpec>,
     notice: Option<Notice>,
     live_region: LiveRegion,
     /// The effects of the input being handled.
@@ -113,8 +117,7 @@ impl Controller {
         requested_lesson: Option<&str>,
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
-        let view_mode =
-            ViewMode::for_session(&run.read(), environment.is_embedded || environment.prefers_inspect);
+        let view_mode = ViewMode::for_session(&run.read(), &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
         let mut controller = Self {
             environment,
@@ -125,6 +128,7 @@ impl Controller {
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,
+            opening: None,
             notice: None,
             live_region: LiveRegion::default(),
             effects: Vec::new(),
@@ -144,6 +148,7 @@ impl Controller {
         self.open_comparison();
         self.player.playback.set_target(PlaybackTarget::LinkCursor);
         self.advance_playback(0);
+        self.start_opening();
         self.publish(&before, Cause::Load);
         self.take_effects()
     }
@@ -185,7 +190,7 @@ impl Controller {
     /// the new one.
     fn reset_for_run(&mut self) {
         self.selection = SelectionState::default();
-        self.comparison = None;
+        (self.comparison, self.opening) = (None, None);
         self.player.stop();
         self.player.playback.reset_end_detection();
         self.live_region.reset();

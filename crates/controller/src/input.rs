@@ -46,6 +46,8 @@ pub struct Environment {
     pub is_embedded: bool,
     /// Whether the user last chose the *Inspect* view. Read only when the controller is created.
     pub prefers_inspect: bool,
+    /// Whether the URL names a lab but no run. Read only when a run is opened.
+    pub is_lab_link: bool,
     /// Whether the page has the phone layout.
     pub is_phone: bool,
     /// Whether the tab is hidden or the embed is out of view, which suspends playback.

@@ -2,6 +2,8 @@
 
 use faultscope_framework::run::import::percent_decode;
 use faultscope_framework::run::session::{SavedBranch, Session};
+use faultscope_labs::LabSummary;
+use faultscope_labs::catalogue::all_summaries;
 
 /// A run as the browser's history stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +47,7 @@ pub fn restore_branches(session: &mut Session, serialized: &str) {
 pub enum Route {
     /// The home page.
     Home,
-    /// A run, given by an unvalidated spec.
+    /// A run, given by an unvalidated spec or by the id of a lab.
     Run(String),
 }
 
@@ -54,6 +56,28 @@ impl Route {
     pub fn from_fragment(fragment: &str) -> Self {
         let spec = percent_decode(fragment.strip_prefix('#').unwrap_or(fragment));
         if spec.trim().is_empty() { Self::Home } else { Self::Run(spec) }
+    }
+
+    /// Returns whether the URL names a lab but no run.
+    pub fn is_lab_link(&self) -> bool {
+        matches!(self, Self::Run(text) if named_lab(text).is_some())
+    }
+}
+
+/// Returns the lab whose id is `text`, ignoring case and trailing punctuation.
+fn named_lab(text: &str) -> Option<&'static LabSummary> {
+    let id = text.trim_end_matches(['.', ')', '。', '）']);
+    all_summaries().find(|lab| lab.id.eq_ignore_ascii_case(id))
+}
+
+/// Expands a lab's id to its opening scenario, and returns any other text unchanged.
+///
+/// An embed gets the lab's default run instead, which never changes, because the surrounding text may describe it.
+pub fn expand_lab_id(text: String, is_embedded: bool) -> String {
+    match named_lab(&text) {
+        Some(lab) if is_embedded => format!("{}:{}", lab.id, lab.default_variant),
+        Some(lab) => lab.opening.to_owned(),
+        None => text,
     }
 }
 
@@ -100,6 +124,18 @@ mod tests {
 
     fn run(spec: &str) -> Route {
         Route::Run(spec.to_owned())
+    }
+
+    #[test]
+    fn lab_id_expands_to_the_opening_scenario_or_in_an_embed_to_the_defaults() {
+        for lab in faultscope_labs::all_labs() {
+            let default = format!("{}:{}", lab.id, lab.variants[0].info().id);
+            assert_eq!(expand_lab_id(format!("{}.", lab.id.to_uppercase()), false), lab.opening);
+            assert_eq!(expand_lab_id(lab.id.to_owned(), true), default);
+            assert_eq!(expand_lab_id(default.clone(), false), default);
+            assert!(run(lab.id).is_lab_link() && !run(&default).is_lab_link());
+        }
+        assert_eq!(expand_lab_id("nowhere".to_owned(), false), "nowhere");
     }
 
     #[test]

@@ -45,6 +45,8 @@ pub struct LabSummary {
     pub keywords: &'static str,
     /// The run spec of the home page preview.
     pub preview: &'static str,
+    /// The run spec of the scenario that a link to the lab plays.
+    pub opening: &'static str,
 }
 
 impl LabSummary {
@@ -64,6 +66,7 @@ impl LabSummary {
             },
             keywords: lab.keywords,
             preview: lab.preview_spec,
+            opening: lab.opening,
         }
     }
 }

@@ -32,8 +32,8 @@ pub(crate) fn without_index(page: &str) -> String {
 pub(crate) struct FirstFrames {
     /// The output of `faultscope first-frames`: a path and its content on each line.
     lines: String,
-    /// Lines of words. The first has the version and the featured labs. Each other has a lab's id, default variant,
-    /// opening run and lessons.
+    /// Lines of words. The first has the version and the featured labs. Each other has a lab's id, default variant
+    /// and lessons.
     index: String,
 }
 
@@ -50,7 +50,7 @@ impl FirstFrames {
         for lab in labs {
             let variant =
                 lab.variants.first().with_context(|| format!("the lab {} has no variant", lab.id))?;
-            index += &format!("\n{} {} {}", lab.id, variant.id, lab.opening);
+            index += &format!("\n{} {}", lab.id, variant.id);
             index.extend(lab.lessons.iter().map(|lesson| format!(" {}", lesson.id)));
         }
         Ok(Self { lines, index })

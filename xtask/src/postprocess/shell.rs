@@ -64,7 +64,7 @@ fn render_card(lab: &Lab, labels: &Labels) -> Result<String> {
     Ok(format!(
         "<a class=\"lab-card\" href=\"#{}\"><div class=\"preview\"></div><h3><span>{}</span><small>{variants}</small></h3>\
          <p>{}</p><p class=\"lab-problem\">{}</p><p class=\"failure-mode\"><b>{}</b>{}</p></a>",
-        escape_html(&lab.opening),
+        escape_html(&lab.id),
         render_bilingual(&lab.title),
         render_bilingual(&lab.summary),
         render_bilingual(&lab.problem),
@@ -87,7 +87,7 @@ mod tests {
         let page = with_labs("<main><!-- labs --></main>", &[test_lab(), first]).unwrap();
         assert!(page.find("First").unwrap() < page.find("Second").unwrap(), "{page}");
         for snippet in [
-            "href=\"#a:x;s1\"",
+            "href=\"#a\"",
             "A &lt; B",
             "<i lang=\"zh-CN\">2 个变体</i>",
             "1 variant<",

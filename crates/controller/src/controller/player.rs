@@ -149,7 +149,8 @@ impl Controller {
             TickOutcome::Advanced => self.player.clock.should_refresh_panels(now_ms),
             TickOutcome::Idle => return Cause::IdleFrame,
         };
-        if is_refresh_due && self.player.playback.is_playing() {
+        // Playback that the user did not start must not talk over a screen reader.
+        if is_refresh_due && self.player.playback.is_playing() && self.opening.is_none() {
             self.live_region.announce_throttled(&self.run.read(), now_ms, self.environment.lang);
         }
         Cause::Frame { is_refresh_due }

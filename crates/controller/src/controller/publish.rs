@@ -152,7 +152,7 @@ impl Controller {
     }
 
     /// Stores the visible panels and the lesson in the run's link.
-    pub(super) fn store_panels(&self) {
+    pub(super) fn store_panels(&mut self) {
         let mut params = panel_params::encode(self.layout.tab, self.layout.overlay);
         params.extend_from_slice(&self.environment.lane_params);
         params.extend(self.lesson.state.url_param());
@@ -161,10 +161,11 @@ impl Controller {
         self.store_lesson_link();
     }
 
-    /// Stores the user's lesson in the link. During an on-call exercise, also hides the injected fault from the
-    /// address bar.
-    fn store_lesson_link(&self) {
+    /// Stores the user's lesson in the link, and the shorter link that the address bar shows for a lesson's step or
+    /// the opening scenario, if any.
+    fn store_lesson_link(&mut self) {
         let link = self.lesson.state.active().and_then(LessonProgress::scenario_link);
+        let link = link.or(self.opening_link());
         self.run.handle.write(|session| {
             session.set_scenario_link(link);
             session.set_user_lesson(self.lesson.user_text.clone());

@@ -16,22 +16,18 @@ pub enum Destination {
 }
 
 impl Destination {
-    /// Returns the lesson to open, if any, and the run spec. Uses the lab's defaults until it has loaded.
-    pub fn resolve(&self, summary: &LabSummary) -> (Option<&str>, String) {
-        let lab = faultscope_labs::lab(summary.id);
-        let lesson = match self {
+    /// Returns the id of the lesson to open, if any. The first lesson is unknown until the lab has loaded.
+    pub fn lesson(&self, lab: &LabSummary) -> Option<&str> {
+        match self {
             Self::Opening => None,
-            Self::FirstLesson => lab.and_then(|lab| lab.lessons.first()).map(|lesson| lesson.id),
-            Self::Lesson(id) => Some(id.as_str()),
-        };
-        let default_spec = || format!("{}:{}", summary.id, summary.default_variant);
-        (lesson, lab.map_or_else(default_spec, |lab| lab.opening.to_owned()))
+            Self::FirstLesson => faultscope_labs::lab(lab.id)?.lessons.first().map(|lesson| lesson.id),
+            Self::Lesson(id) => Some(id),
+        }
     }
 
     /// Returns the relative URL of this destination in a lab.
     pub fn url(&self, lab: &LabSummary) -> String {
-        let (lesson, spec) = self.resolve(lab);
-        lesson.map(|id| format!("?lesson={id}")).unwrap_or_default() + &url::fragment(&spec)
+        self.lesson(lab).map(|id| format!("?lesson={id}")).unwrap_or_default() + &url::fragment(lab.id)
     }
 }
 
@@ -44,7 +40,7 @@ mod tests {
     #[test]
     fn links_lead_to_opening_scenario_or_lesson() {
         for (lab, summary) in LABS.iter().zip(LAB_SUMMARIES) {
-            let opening = url::fragment(lab.opening);
+            let opening = format!("#{}", lab.id);
             assert_eq!(Destination::Opening.url(summary), opening);
             assert_eq!(
                 Destination::FirstLesson.url(summary),

@@ -62,11 +62,15 @@ pub(crate) fn sample_labs() -> impl Iterator<Item = &'static Lab> {
 /// Opens the run of a history entry, as the application does.
 fn load(entry: &HistoryEntry) -> SessionHandle {
     let Route::Run(link) = Route::from_fragment(&entry.fragment) else { panic!("the URL should name a run") };
-    let (link, user_lesson) = import::resolve_link(&link).unwrap();
+    let (link, user_lesson) = import::resolve_link(&url::expand_lab_id(link, false)).unwrap();
     let mut session = catalogue::open_lenient(&link).unwrap();
     session.set_user_lesson(user_lesson.map(Into::into));
     url::restore_branches(&mut session, &entry.branches);
     SessionHandle::new(session)
+}
+
+fn is_lab_link(entry: &HistoryEntry) -> bool {
+    Route::from_fragment(&entry.fragment).is_lab_link()
 }
 
 fn entry_for(link: &str) -> HistoryEntry {
@@ -85,8 +89,9 @@ impl Page {
     }
 
     fn start(history: Vec<HistoryEntry>, requested_lesson: Option<&str>, environment: Environment) -> Self {
-        let (controller, effects) =
-            Controller::new(load(history.last().unwrap()), requested_lesson, environment);
+        let entry = history.last().unwrap();
+        let environment = Environment { is_lab_link: is_lab_link(entry), ..environment };
+        let (controller, effects) = Controller::new(load(entry), requested_lesson, environment);
         let mut page = Self {
             controller,
             now_ms: 0.0,
@@ -119,6 +124,7 @@ impl Page {
 
     fn display(&mut self, run: SessionHandle) {
         self.is_url_update_pending = false;
+        self.controller.environment.is_lab_link = is_lab_link(self.history.last().unwrap());
         let effects = self.controller.open(run, None);
         self.perform(effects);
         self.wait_until(|page| !page.session().is_loading());
@@ -214,6 +220,10 @@ impl Page {
             self.replace_entry(entry);
         }
         import::percent_decode(&self.history.last().unwrap().fragment[1..])
+    }
+
+    pub(crate) fn is_url_update_pending(&self) -> bool {
+        self.is_url_update_pending
     }
 
     pub(crate) fn history_len(&self) -> usize {

@@ -145,8 +145,9 @@ pub struct Lab {
     pub rule_counterexamples: &'static str,
     /// The run spec of the home page preview, such as `raft:basic;r1;s4`.
     pub preview_spec: &'static str,
-    /// The run spec, without actions, of the small scenario that the home page opens. Its settings are explicit,
-    /// so that it can change without affecting defaults or old links.
+    /// The run spec of the scenario that a link to the lab plays: a small, correct one with continuing traffic, and
+    /// without faults or a cursor. Early commands may start its load. Its settings are explicit, so that it can
+    /// change without affecting defaults or links that name a run.
     pub opening: &'static str,
 }
 

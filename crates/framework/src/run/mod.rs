@@ -11,6 +11,7 @@ pub mod lesson_link;
 pub mod lesson_progress;
 pub mod link;
 pub mod link_recovery;
+pub mod opening;
 pub mod pacing;
 pub mod playback;
 pub mod predicate;

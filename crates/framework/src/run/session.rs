@@ -81,7 +81,7 @@ pub struct Session {
     active: BranchState,
     tree: BranchTree,
     panels: Vec<String>,
-    /// The link displayed instead of the run's while its actions would reveal the answer to an exercise.
+    /// The link displayed instead of the run's, which names only a lab or a step of a lesson.
     scenario_link: Option<String>,
     /// The text of the user's lesson that the link carries.
     user_lesson: Option<Arc<str>>,

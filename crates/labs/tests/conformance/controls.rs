@@ -1,4 +1,4 @@
-//! Tests of each lab's opening scenario, direct controls, core lessons and lesson ids.
+//! Tests of each lab's direct controls, core lessons and lesson ids.
 
 use std::mem::discriminant;
 
@@ -23,7 +23,7 @@ fn controls(session: &Session) -> Vec<Control> {
 
 fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
     let opening = faultscope_labs::open(lab.opening).expect("the opening scenario should open");
-    assert!(opening.lab().id == lab.id && opening.run().actions().is_empty(), "{}", lab.opening);
+    assert_eq!(opening.lab().id, lab.id);
     let open =
         |variant| Session::open(lab, &trial(lab, variant, 1, 3_000_000).spec()).expect("the run should open");
     for mut session in variants(lab).map(open).chain([opening]) {

@@ -15,6 +15,7 @@ mod golden;
 mod harness;
 mod layout;
 mod lessons_and_traces;
+mod opening;
 mod pacing;
 mod properties;
 mod real_systems;
@@ -51,6 +52,7 @@ fn main() -> ExitCode {
         layout::CHECKS,
         lessons_and_traces::CHECKS,
         pacing::CHECKS,
+        opening::CHECKS,
         properties::CHECKS,
         real_systems::CHECKS,
         reported_runs::CHECKS,

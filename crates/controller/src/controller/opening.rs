@@ -1,0 +1,37 @@
+//! Plays the opening scenario for a link that names a lab but no run.
+//!
+//! The address bar keeps that link until the user pauses or changes something, so that a reload and the browser's
+//! Back button also lead to a running lab.
+
+use faultscope_framework::run::opening;
+
+use super::Controller;
+
+impl Controller {
+    /// Skips the scenario's warm-up and, unless the user prefers reduced motion, starts playback. An embed plays
+    /// only when its host asks it to.
+    pub(super) fn start_opening(&mut self) {
+        if !self.environment.is_lab_link || self.clip.is_some() {
+            return;
+        }
+        self.run.handle.write(opening::seek_start);
+        if !self.environment.prefers_reduced_motion {
+            self.play();
+            self.opening = Some(self.run.read().spec_without_cursor());
+        }
+    }
+
+    /// Returns the lab's id while the opening scenario plays untouched, and `None` from then on.
+    pub(super) fn opening_link(&mut self) -> Option<String> {
+        let session = self.run.read();
+        let is_untouched = self.opening.as_ref().is_some_and(|opening| {
+            self.player.is_continuous()
+                && *opening == session.spec_without_cursor()
+                && session.panels().is_empty()
+                && session.node_positions().is_empty()
+                && session.comparison().is_none()
+        });
+        self.opening.take_if(|_| !is_untouched);
+        is_untouched.then(|| session.lab().id.to_owned())
+    }
+}

@@ -1,0 +1,78 @@
+//! Opening a lab by a link that names no run.
+
+use faultscope_controller::Environment;
+use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::view_mode::ViewMode;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_sim::Action;
+
+use super::driver::{Page, reduced_motion, sample_labs};
+
+#[test]
+fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {
+    for lab in sample_labs().chain(faultscope_labs::lab("playground")) {
+        let mut page = Page::open(lab.id);
+        let expected = faultscope_labs::open(lab.opening).unwrap().spec_without_cursor();
+        assert_eq!(page.session().spec_without_cursor(), expected);
+        assert_eq!(page.controller.visible_mode(), ViewMode::Learn, "{}", lab.id);
+        let start_us = page.session().now_us();
+        for _ in 0..100 {
+            assert!(page.frame() && !page.is_url_update_pending(), "{}", lab.id);
+            assert_eq!(page.controller.live_region().text(), "");
+        }
+        assert!(page.session().now_us() > start_us);
+        page.send(Intent::SetViewMode(ViewMode::Play));
+        assert!(page.is_playing() && page.url() == lab.id, "{}", page.url());
+    }
+}
+
+#[test]
+fn raft_opens_with_a_leader_to_crash_even_under_reduced_motion() {
+    for environment in [Environment::default(), reduced_motion()] {
+        let should_play = !environment.prefers_reduced_motion;
+        let page = Page::open_in("raft", None, environment);
+        assert_eq!(page.is_playing(), should_play);
+        let session = page.session();
+        let crashes = |kind: &ControlKind| matches!(kind, ControlKind::Button(actions) if matches!(actions[..], [Action::Crash { .. }]));
+        let controls = session.variant().controls(session.world(), session.settings());
+        assert!(controls.iter().any(|control| crashes(&control.kind)));
+        assert!(session.world().messages_in_flight().count() > 0);
+    }
+}
+
+#[test]
+fn pausing_or_acting_puts_the_run_in_the_url() {
+    for intent in [Intent::TogglePlay, Intent::Act(Action::Pause(NodeId::server(2)))] {
+        let mut page = Page::open("raft");
+        page.frame();
+        page.send(intent);
+        let link = page.session().link();
+        assert_eq!(page.url(), link);
+        page.reload();
+        assert!(!page.is_playing() && page.session().link() == link);
+    }
+}
+
+#[test]
+fn going_back_from_a_lesson_returns_to_the_running_lab() {
+    let id = faultscope_labs::lab("raft").unwrap().lessons[0].id;
+    let mut started = Page::open("raft");
+    started.frame();
+    started.send_lesson(LessonIntent::Open(id));
+    for mut page in [started, Page::open_in("raft", Some(id), Environment::default())] {
+        page.settle();
+        assert!(page.url().contains("story_") && page.history_len() == 2, "{}", page.url());
+        page.go_back();
+        assert!(page.is_playing() && !page.has_lesson() && page.url() == "raft");
+    }
+}
+
+#[test]
+fn named_runs_and_embeds_stay_paused_at_their_start() {
+    let opening = faultscope_labs::lab("raft").unwrap().opening;
+    let embedded = Environment { is_embedded: true, ..Environment::default() };
+    for page in [Page::open("raft:basic"), Page::open(opening), Page::open_in("raft", None, embedded)] {
+        assert!(!page.is_playing() && page.session().now_us() == 0);
+    }
+}
