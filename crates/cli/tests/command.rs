@@ -445,6 +445,12 @@ fn markdown_blocks_are_checked_with_their_line_numbers() {
 
     let animation = stdout_of(&["lesson", &good, "--format", "animation"]);
     assert!(animation.contains(">Caption</text>") && animation.contains("@keyframes"));
+    assert!(stdout_of(&["lesson", &good, "--format", "film-strip", "--step", "1"]).contains(">0.0 s · "));
+    assert_rejected(
+        &["lesson", &good, "--format", "film-strip", "--step", "99"],
+        &["--step 99", "steps 1 to"],
+    );
+    assert_rejected(&["lesson", &good, "--step", "1"], &["--step", "film-strip"]);
     assert_eq!(invoke(&["lesson", &bad, "--format", "animation"]).status.code(), Some(1));
     let link = stdout_of(&["lesson", &good, "--format", "link"]);
     assert!(link.contains("&lesson="), "{link}");
