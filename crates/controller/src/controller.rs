@@ -55,6 +55,8 @@ pub struct Controller {
     clip: Option<Clip>,
     /// The opening scenario, for as long as it plays untouched.
     opening: Option<RunSpec>,
+    /// Whether the next run to open replaces one that was playing, with another variant, setting or seed.
+    resumes_playback: bool,
     notice: Option<Notice>,
     live_region: LiveRegion,
     /// The effects of the input being handled.
@@ -129,6 +131,7 @@ impl Controller {
             layout: Layout::new(view_mode),
             clip,
             opening: None,
+            resumes_playback: false,
             notice: None,
             live_region: LiveRegion::default(),
             effects: Vec::new(),
@@ -149,6 +152,9 @@ impl Controller {
         self.player.playback.set_target(PlaybackTarget::LinkCursor);
         self.advance_playback(0);
         self.start_opening();
+        if std::mem::take(&mut self.resumes_playback) {
+            self.play();
+        }
         self.publish(&before, Cause::Load);
         self.take_effects()
     }

@@ -161,9 +161,10 @@ impl Controller {
         self.after_edit();
     }
 
-    /// Displays a reopened run, or a notice if reopening failed.
+    /// Displays a reopened run, which plays if the displayed one did, or a notice if reopening failed.
     pub(super) fn reopen(&mut self, reopened: Result<ReopenedRun, OpenError>) {
         if let Some(session) = self.adopt_reopened(reopened) {
+            self.resumes_playback = self.player.is_continuous() && self.lesson.state.active().is_none();
             self.effects.push(Effect::ShowRun(SessionHandle::new(session)));
         }
     }

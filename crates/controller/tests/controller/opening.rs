@@ -55,6 +55,16 @@ fn pausing_or_acting_puts_the_run_in_the_url() {
 }
 
 #[test]
+fn changing_a_setting_keeps_a_run_playing_or_paused() {
+    for (link, is_playing) in [("raft", true), ("raft:basic", false)] {
+        let mut page = Page::open(link);
+        page.send(Intent::Seed(9));
+        assert_eq!((page.session().seed(), page.is_playing()), (9, is_playing));
+        assert!(page.url().contains(";s9"), "{}", page.url());
+    }
+}
+
+#[test]
 fn going_back_from_a_lesson_returns_to_the_running_lab() {
     let id = faultscope_labs::lab("raft").unwrap().lessons[0].id;
     let mut started = Page::open("raft");
