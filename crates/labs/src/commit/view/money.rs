@@ -93,7 +93,8 @@ impl Money {
             return;
         };
         let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
-        let mut widgets = diagram.widgets(None);
+        // The icon ends a text whose width changes at once, so it must not slide.
+        let mut widgets = diagram.widgets(None).exact();
         widgets.icon(row.take_right(21.0), icon, color);
         widgets.text(row, text, font, ink);
     }

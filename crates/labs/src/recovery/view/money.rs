@@ -102,7 +102,8 @@ impl Money {
         let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
         let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
         let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
-        let mut widgets = diagram.widgets(None);
+        // The icon ends a text whose width changes at once, so it must not slide.
+        let mut widgets = diagram.widgets(None).exact();
         let mark = row.take_right(21.0);
         widgets.text(row, text, font, ink);
         if let Some((icon, color)) = icon {

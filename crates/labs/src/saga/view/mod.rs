@@ -304,7 +304,8 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
     let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
     let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);
-    let mut widgets = diagram.widgets(None);
+    // The icon ends a text whose width changes at once, so it must not slide.
+    let mut widgets = diagram.widgets(None).exact();
     widgets.icon(row.take_right(21.0), icon, color);
     widgets.text(row, text, font, ink);
 }
