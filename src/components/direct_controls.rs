@@ -4,7 +4,6 @@ use faultscope_controller::intent::Intent;
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
 use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
-use faultscope_framework::run::lesson::Goal;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
 use web_sys::HtmlInputElement;
@@ -17,8 +16,6 @@ use crate::strings;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct DirectControlsProps {
     pub panel: PanelProps,
-    /// The current exercise, if any. Only buttons whose actions it allows are shown.
-    pub goal: Option<Goal>,
     /// The keys of the only sliders and text fields to show, in a lesson step that hands them over.
     #[prop_or_default]
     pub only: Option<Vec<String>>,
@@ -27,29 +24,16 @@ pub(crate) struct DirectControlsProps {
 /// The row of direct controls.
 #[component]
 pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
-    let DirectControlsProps { panel, goal, only } = props;
-    // A disabled button has no actions to check, so remember the indices of those that the goal has allowed.
-    let allowed = use_mut_ref(Vec::<usize>::new);
+    let DirectControlsProps { panel, only } = props;
     // The index and text of the field being edited. Re-rendering during playback must not overwrite it.
     let draft = use_state(|| None::<(usize, String)>);
     let session = panel.handle.read();
     let controls = session.variant().controls(session.world(), session.settings());
-    let is_shown = |(index, control): &(usize, Control)| {
-        if let Some(keys) = only {
-            return keys.iter().any(|key| control.setting_key() == Some(key));
-        }
-        let Some(goal) = goal else { return true };
-        let ControlKind::Button(actions) = &control.kind else { return false };
-        let mut allowed = allowed.borrow_mut();
-        let is_allowed = !actions.is_empty() && actions.iter().all(|action| goal.allows_action(action));
-        if is_allowed && !allowed.contains(index) {
-            allowed.push(*index);
-        }
-        allowed.contains(index)
+    let is_shown = |(_, control): &(usize, Control)| {
+        only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
     };
-    // A direct control for healing hides the toolbar's *Heal* button, except in an exercise, where that button
-    // may be the only repair allowed.
-    let has_heal = goal.is_none() && only.is_none() && controls.iter().any(Control::is_heal);
+    // A direct control for healing hides the toolbar's *Heal* button.
+    let has_heal = only.is_none() && controls.iter().any(Control::is_heal);
     let render = |(index, Control { label, kind }): (usize, Control)| {
         let label = label.get(panel.lang);
         let control = match kind {

@@ -1,23 +1,13 @@
-//! Direct controls: buttons act and start playback, settings keep the cursor's time, and exercises restrict both.
+//! Direct controls: buttons act and start playback, and settings keep the cursor's time.
 
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
-use serde_json::json;
 
 use super::harness::{Page, View, checks};
-use super::lab_page::{native_session, now_us, wait_for_lab, wait_for_lesson_text, wait_for_url};
+use super::lab_page::{native_session, now_us, wait_for_lab, wait_for_url};
 
-checks![
-    SampleLabs(button_applies_its_actions_and_plays),
-    Once(slider_and_text_field_keep_the_time),
-    Once(exercise_offers_allowed_buttons_and_counts_them)
-];
-
-const LABELS_JS: &str = "[...document.querySelectorAll('.direct-controls .btn')].map(it => it.textContent)";
+checks![SampleLabs(button_applies_its_actions_and_plays), Once(slider_and_text_field_keep_the_time)];
 
 fn controls(session: &Session) -> Vec<Control> {
     session.variant().controls(session.world(), session.settings())
@@ -73,35 +63,5 @@ fn slider_and_text_field_keep_the_time() {
     }
     assert_eq!(page.eval("document.querySelectorAll('.direct-controls input').length"), 2);
     assert_eq!(page.eval("history.length"), history_length);
-    page.finish();
-}
-
-fn exercise_offers_allowed_buttons_and_counts_them() {
-    let lab = LABS[0];
-    let exercise = lab.lessons.iter().find_map(|source| {
-        let lesson = Lesson::parse(source.text).unwrap();
-        let (mut session, mut player) = Player::new(lab, &lesson).unwrap();
-        while player.goal().is_none() && player.next(&mut session).unwrap() {}
-        let goal = player.goal()?;
-        let is_allowed = |control: &Control| {
-            matches!(&control.kind, ControlKind::Button(actions)
-                if actions.first().is_some_and(|action| goal.allows(action.verb())))
-        };
-        let labels: Vec<_> = controls(&session)
-            .into_iter()
-            .filter(is_allowed)
-            .map(|control| control.label.get(Lang::En))
-            .collect();
-        let link = format!("{};pstory_{}_{}", lesson.run, lesson.id, player.position()? + 1);
-        (!labels.is_empty()).then_some((link, labels))
-    });
-    let (link, labels) = exercise.expect("some exercise should be solvable with a direct control");
-    let mut page = Page::open_run(&link, View::DESKTOP);
-    wait_for_lesson_text(&mut page);
-    page.wait_for("document.querySelector('.budget') && document.querySelector('.direct-controls .btn')");
-    assert_eq!(page.eval(&format!("{LABELS_JS}.filter(it => it !== 'Heal')")), json!(labels));
-    assert_eq!(page.eval("document.querySelector('.direct-controls input')"), json!(null));
-    page.click(".direct-controls .btn");
-    page.wait_for("[...document.querySelectorAll('.budget b')].some(it => it.textContent.startsWith('1 /'))");
     page.finish();
 }

@@ -113,7 +113,7 @@ fn on_call_step_shows_only_operator_console() {
         let mut page = Page::open(&format!("#{};pstory_{}_{index}", lesson.run, lesson.id), view);
         wait_for_lab(&mut page, &lesson.run.lab);
         wait_for_lesson_text(&mut page);
-        page.wait_for("document.querySelector('.console dd') && document.querySelector('.commands button')");
+        page.wait_for("document.querySelector('.console dd') && document.querySelector('.move-bar button')");
         wait_for_url(&mut page, &format!("story_{}_{index}", lesson.id), true);
         wait_for_url(&mut page, "@", false);
         assert_eq!(page.eval(&count_visible_js(".diagram-canvas")), 1, "{view:?}");
@@ -122,7 +122,9 @@ fn on_call_step_shows_only_operator_console() {
         assert_eq!(page.eval(&count_visible_js(hidden_selectors)), 0, "{view:?}");
         let console = "document.querySelector('.console').getBoundingClientRect()";
         assert!(page.eval(&format!("{console}.height")).as_f64().unwrap() >= 120.0, "{view:?}");
-        page.eval("[...document.querySelectorAll('.solve')].at(-1).click()");
+        page.eval("document.querySelector('.show-hint').click()");
+        page.wait_for("document.querySelector('.give-up')");
+        page.eval("document.querySelector('.give-up').click()");
         page.wait_for("!document.querySelector('.console') && faultscope_targets().includes('n1')");
         page.finish();
     }

@@ -16,6 +16,7 @@ mod controls;
 mod diagram;
 mod embed;
 mod embed_api;
+mod exercises;
 mod experiments;
 mod explain;
 mod exports;
@@ -72,6 +73,7 @@ fn main() -> std::process::ExitCode {
         embed::CHECKS,
         embed_api::CHECKS,
         user_lessons::CHECKS,
+        exercises::CHECKS,
         experiments::CHECKS,
         explain::CHECKS,
         faults::CHECKS,

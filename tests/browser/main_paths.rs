@@ -93,6 +93,7 @@ fn follow_first_lesson(mut page: Page, lab: &'static Lab) {
         }
         if player.goal().is_some() {
             let unsolved = text_content(&mut page, ".goal-status");
+            page.click(".prompt .show-hint");
             page.click(".prompt .solve");
             skip_transition(&mut page);
             assert_ne!(text_content(&mut page, ".goal-status:not(.bad)"), unsolved);

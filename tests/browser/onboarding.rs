@@ -136,8 +136,7 @@ fn first_time_visitor_completes_goal_on_phone() {
     };
     toggle_pause(&mut page);
     page.wait_for("document.querySelector('.app').dataset.playing === 'true'");
-    page.fast_forward_until("document.querySelector('.app').dataset.nowUs > 620000");
-    page.tap(".playback-bar .play");
+    page.fast_forward_until("document.querySelector('.goal-status.pending')");
     toggle_pause(&mut page);
     page.fast_forward_until("document.querySelector('.goal-status.ok')");
     page.tap(".lesson-nav .primary");

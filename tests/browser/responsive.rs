@@ -115,7 +115,7 @@ fn dashboard_is_full_size_on_phones() {
         wait_for_lesson_text(&mut page);
         leave_step(&mut page);
         page.wait_for(
-            "document.querySelector('.on-call .console li') && document.querySelector('.commands')",
+            "document.querySelector('.on-call .console li') && document.querySelector('.move-bar .btn')",
         );
         page.settle();
         let is_large = format!(
@@ -189,7 +189,8 @@ fn all_lesson_text_fits_smallest_phone(lab: &'static Lab) {
 }
 
 /// An expression that lists the goal controls that are off screen or covered.
-const OBSCURED_GOAL_CONTROLS_JS: &str = "[...document.querySelectorAll('.commands button, .direct-controls button, .show-all, .faults button, .solve, .lesson-nav button')].filter(button => {
+const OBSCURED_GOAL_CONTROLS_JS: &str =
+    "[...document.querySelectorAll('.move-bar button, .show-all, .lesson-nav button')].filter(button => {
     if (!button.checkVisibility()) return false;
     const { left, top, width, height } = button.getBoundingClientRect();
     return !button.contains(document.elementFromPoint(left + width / 2, top + height / 2));
@@ -217,7 +218,7 @@ fn goal_controls_are_visible(lab: &'static Lab) {
             leave_step(&mut page);
             wait_for_lesson_text(&mut page);
         }
-        page.wait_for("document.querySelector('.commands')");
+        page.wait_for("document.querySelector('.move-bar .btn')");
         page.settle();
         let obscured = page.eval(OBSCURED_GOAL_CONTROLS_JS);
         if obscured != serde_json::json!([]) {

@@ -493,6 +493,21 @@ fn search_without_results_fails() {
 }
 
 #[test]
+fn moves_prints_feedback_and_fails_an_exercise_that_lacks_an_offer() {
+    let text = stdout_of(&["lesson", "ring/hash-ring", "--moves"]);
+    assert!(text.contains("solution: do.n2.leave => solved") && text.contains("Not yet: "), "{text}");
+    let lesson = "run raft:basic;r1;s1;servers=1;clients=0\nstep\n  until n1.role = leader\n  text: Go\n  goal\n    \
+                  reach reply ok\n    within 1s\n    allow do 1\n    solve do do.n1.write.x.1\n";
+    let path = std::env::temp_dir().join(format!("faultscope-moves-{}.lesson", std::process::id()));
+    std::fs::write(&path, lesson).expect("a file");
+    let output = invoke(&["lesson", &path.to_string_lossy(), "--moves"]);
+    std::fs::remove_file(&path).expect("the file should exist");
+    let error = utf8(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{error}");
+    assert!(error.contains("needs “offer do.n1.write.x.1”") && error.contains("its only button"), "{error}");
+}
+
+#[test]
 fn failed_claim_exits_1_and_malformed_lesson_exits_2() {
     let (lab, variant) = find_variant("right");
     let lesson = |predicate: &str| {

@@ -5,6 +5,7 @@
 
 mod editing;
 mod embed;
+mod exercises;
 mod gestures;
 mod intents;
 mod lessons;

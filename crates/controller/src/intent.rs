@@ -40,7 +40,7 @@ pub enum ThemeChoice {
 /// A user request to the lab page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Intent {
-    /// Starts or pauses playback. In a lesson, plays the next step unless a goal is open.
+    /// Starts or pauses playback. In a lesson, plays the next step, or lets time pass in an exercise.
     TogglePlay,
     /// Pauses playback.
     Pause,
@@ -165,6 +165,12 @@ pub enum LessonIntent {
     Open(&'static str),
     /// Plays a solution to the goal.
     Solve,
+    /// Lets time pass in an exercise, up to the next point at which the learner may act.
+    Wait,
+    /// Returns to the start of the exercise.
+    Retry,
+    /// Shows the exercise's next hint.
+    ShowHint,
     /// Gives up and reveals the hidden diagram.
     RevealDiagram,
     /// Plays to the next step, or ends the lesson after the last one.

@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::lesson_progress::LessonProgress;
 
 use crate::intent::LessonIntent;
 use crate::session_handle::SessionHandle;
+use crate::strings;
 
 /// The URL parameter for the open lesson recorder.
 pub(crate) const RECORDER_PARAM: &str = "record";
@@ -53,10 +54,19 @@ impl LessonState {
         self.lesson().filter(|lesson| !lesson.has_ended())
     }
 
-    /// Returns whether the lesson has a goal that is neither achieved nor past its time limit.
-    pub(crate) fn is_attempting_goal(&self) -> bool {
-        let goal = self.active().and_then(LessonProgress::goal);
-        goal.is_some_and(|(_, status)| !status.is_achieved() && !status.is_expired)
+    /// Returns the button that continues the lesson, unless it has ended.
+    pub fn main_button(&self) -> Option<MainButton> {
+        let lesson = self.active()?;
+        let (label, intent, is_suggested) = if lesson.is_in_transition() {
+            (strings::SKIP, LessonIntent::Skip, true)
+        } else if lesson.is_question_open() {
+            (strings::SHOW_ANSWER, LessonIntent::RevealAnswers, false)
+        } else if lesson.has_open_goal() {
+            (strings::SKIP_EXERCISE, LessonIntent::Next, false)
+        } else {
+            (if lesson.has_next() { strings::NEXT } else { strings::FINISH }, LessonIntent::Next, true)
+        };
+        Some(MainButton { label, intent, is_suggested })
     }
 
     /// Returns the play button's effect on the lesson, or `None` if it should start ordinary playback.
@@ -111,16 +121,15 @@ impl LessonState {
     }
 }
 
-/// Returns the intent of a step's main button and of the key that continues a lesson. It reveals the answer to an open
-/// question, so that the reader does not pass it unawares.
-pub fn continue_intent(lesson: &LessonProgress) -> LessonIntent {
-    if lesson.is_in_transition() {
-        LessonIntent::Skip
-    } else if lesson.is_question_open() {
-        LessonIntent::RevealAnswers
-    } else {
-        LessonIntent::Next
-    }
+/// The button that continues a lesson. It stays in one place, so that the layout does not shift.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MainButton {
+    /// The button's text.
+    pub label: LocalizedText,
+    /// What the button does.
+    pub intent: LessonIntent,
+    /// Whether it is emphasised. It is not while it would pass over a question or an exercise.
+    pub is_suggested: bool,
 }
 
 /// The origin of the open lesson.

@@ -6,8 +6,6 @@ pub const SLOWEST: i32 = -300;
 pub const FASTEST: i32 = 100;
 /// About one twentieth of real time. Until the user chooses a speed, it applies only to runs that cannot be paced.
 pub const DEFAULT_SPEED: i32 = -130;
-/// One fifth of real time, at which a repair takes seconds and an operator can still follow the dashboard.
-pub(crate) const ON_CALL_SPEED: i32 = -70;
 /// About a third of real time, at which a user's program serves a few requests per second.
 pub(crate) const PROGRAM_SPEED: i32 = -50;
 /// The change per key press: a quarter of a power of ten.
@@ -29,13 +27,6 @@ pub fn factor(speed: i32) -> f64 {
 /// Returns the virtual microseconds per real second.
 pub(crate) fn rate(speed: i32) -> u64 {
     (factor(speed) * 1_000_000.0).round() as u64
-}
-
-/// Returns the slowest preset, from the default upwards, that plays `span_us` within 15 real seconds.
-pub(crate) fn speed_for(span_us: u64) -> i32 {
-    const MAX_WAIT_SECONDS: u64 = 15;
-    let mut speeds = [DEFAULT_SPEED, -100, -70, -30, 0, 30].into_iter();
-    speeds.find(|&speed| rate(speed) * MAX_WAIT_SECONDS >= span_us).unwrap_or(FASTEST)
 }
 
 /// Scales the time that a lesson's animation advances by the ratio of `speed` to the default.

@@ -48,7 +48,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
                 { pseudocode(&session, lang) }
             </div>
             { children.clone() }
-            <Commands panel={panel.clone()} />
+            <Commands ..panel.clone() />
             { assumptions(&session, lang) }
             { products(lab, panel) }
             { model_fidelity(lab, panel) }

@@ -22,29 +22,11 @@ struct CommandFormProps {
     pub panel: PanelProps,
 }
 
-/// Properties of [`Commands`].
-#[derive(Clone, PartialEq, Properties)]
-pub(super) struct CommandsProps {
-    pub panel: PanelProps,
-    /// The only nodes that the user may send commands to. Empty means all.
-    #[prop_or_default]
-    pub allowed_nodes: Vec<NodeId>,
-}
-
 /// A command picker and the chosen command's form. Renders nothing if there are no commands.
 #[component]
-pub(super) fn Commands(props: &CommandsProps) -> Html {
-    let CommandsProps { panel, allowed_nodes } = props;
+pub(super) fn Commands(panel: &PanelProps) -> Html {
     let chosen = use_state(|| 0);
-    let commands: Vec<CommandSchema> = {
-        let session = panel.handle.read();
-        let is_allowed = |schema: &&CommandSchema| {
-            let recipients = eligible_recipients(&session, schema.target);
-            allowed_nodes.is_empty()
-                || (!recipients.is_empty() && recipients.iter().all(|(id, _)| allowed_nodes.contains(id)))
-        };
-        session.variant().commands().iter().filter(is_allowed).copied().collect()
-    };
+    let commands = panel.handle.read().variant().commands();
     // Select by index, since commands for different recipients can share a name.
     let active = if *chosen < commands.len() { *chosen } else { 0 };
     let Some(&schema) = commands.get(active) else { return Html::default() };

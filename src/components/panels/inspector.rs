@@ -81,7 +81,7 @@ fn node_state(session: &Session, id: NodeId, props: &PanelProps) -> Html {
     let (Some(node), Some(inspection)) = (session.world().node(id), session.inspect(id)) else {
         return html! {};
     };
-    let actions = node_actions(session, id, lang);
+    let actions = node_actions(session, id, props.rules.as_ref(), lang);
     // The accent colour is reserved for changes made by the current step.
     let is_current_step = inspection.changed_at_step == session.step() && inspection.changed_at_step > 0;
     let fields = inspection.fields.iter();
@@ -184,7 +184,7 @@ fn message_details(session: &Session, flight: &InFlightMessage, props: &PanelPro
     let lang = props.lang;
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
-    let actions = message_actions(flight, lang);
+    let actions = message_actions(session, flight, props.rules.as_ref(), lang);
     let number = strings::MESSAGE_NUMBER.fill(lang, &[("number", &format_thousands(flight.id))]);
     html! {
         <>

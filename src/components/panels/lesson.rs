@@ -2,23 +2,22 @@
 //! lessons. The lab page owns the state.
 
 use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
-use faultscope_controller::lesson::{LessonOrigin, LessonState, continue_intent};
-use faultscope_controller::strings::verb_label;
+use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
 use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::i18n::{Lang, LocalizedString};
 use faultscope_framework::lab::{Lab, LessonSource};
-use faultscope_framework::run::lesson::{GoalStatus, Question};
+use faultscope_framework::run::lesson::Question;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::about::About;
 use super::annotated_text::AnnotatedText;
-use super::command::Commands;
 use super::course_links::unit_link;
+use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
@@ -33,12 +32,14 @@ pub(crate) struct LessonProps {
     /// The state of the open lesson, if any.
     pub lesson_state: LessonState,
     pub origin: LessonOrigin,
+    /// The exercise of the current step, if any.
+    pub exercise: Option<ExerciseView>,
 }
 
 /// The open lesson, or the lab's introduction.
 #[component]
 pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
-    let LessonProps { panel, lesson_state, origin } = props;
+    let LessonProps { panel, lesson_state, origin, .. } = props;
     let (lab, lang) = (panel.handle.read().lab(), panel.lang);
     let challenges = counterexample_lessons::sources(panel.handle.read().variant());
     let container = use_node_ref();
@@ -65,26 +66,6 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                 let Some(container) = container.cast::<Element>().filter(|_| is_revealed) else { return };
                 focus::scroll_into_view(&container, ".explanation");
                 focus::scroll_into_view(&container, ".option.on + .explanation");
-            },
-        );
-    }
-    // Scroll to the goal's status whenever it changes.
-    let goal_state = lesson_state
-        .lesson()
-        .and_then(LessonProgress::goal)
-        .map(|(_, it)| (actions_used(it), it.is_expired, it.is_achieved()));
-    {
-        let container = container.clone();
-        use_effect_with(
-            goal_state.filter(|goal_state| *goal_state != (0, false, false)),
-            move |goal_state| {
-                let Some(((.., is_achieved), container)) = goal_state.zip(container.cast::<Element>()) else {
-                    return;
-                };
-                focus::scroll_into_view(
-                    &container,
-                    if is_achieved { ".goal-status, .explanation" } else { ".goal-status" },
-                );
             },
         );
     }
@@ -125,7 +106,7 @@ pub(crate) fn LessonPanel(props: &LessonProps) -> Html {
                     LessonState::Open(lesson) if lesson.has_ended() => html! {
                         <>{ end_view(lesson, challenges, panel) }{ lesson_list(lab, &cx) }</>
                     },
-                    LessonState::Open(lesson) => step_view(lesson, panel, &cx),
+                    LessonState::Open(lesson) => step_view(lesson, props, &cx),
                 }
             }
         </section>
@@ -173,11 +154,12 @@ impl RenderContext {
     }
 }
 
-fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) -> Html {
-    let lang = cx.lang;
+fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -> Html {
+    let (panel, lang) = (&props.panel, cx.lang);
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
-    let step_label = strings::LESSON_PROGRESS
-        .fill(lang, &[("position", &(position + 1).to_string()), ("count", &count.to_string())]);
+    let template = if props.exercise.is_some() { strings::EXERCISE_STEP } else { strings::LESSON_PROGRESS };
+    let step_label =
+        template.fill(lang, &[("position", &(position + 1).to_string()), ("count", &count.to_string())]);
     let is_at_step = !lesson.is_in_transition();
     html! {
         <>
@@ -192,18 +174,14 @@ fn step_view(lesson: &LessonProgress, panel: &PanelProps, cx: &RenderContext) ->
                     <AnnotatedText text={text} handle={panel.handle.clone()} {lang} on_intent={cx.on_intent.clone()} />
                 }
                 { lesson.question().filter(|_| is_at_step).map(|question| question_view(question, lesson, cx)) }
-                if is_at_step { { goal_view(lesson, cx) } }
             </div>
-            // Offer the commands that the goal allows.
-            if is_at_step && lesson.goal().is_some_and(|(goal, _)| goal.allows("do")) {
-                <Commands panel={panel.clone()} allowed_nodes={if lesson.is_diagram_hidden() { lesson.highlighted_nodes() } else { Vec::new() }} />
-            }
+            if let Some(view) = props.exercise.clone() { <ExercisePanel {view} {lang} on_intent={cx.on_intent.clone()} /> }
             // Counterexample walkthroughs also show the variant's pseudocode.
             if [counterexample_lessons::REPLAY_LESSON.id, counterexample_lessons::CHALLENGE_LESSON.id].contains(&&*lesson.lesson().id) {
                 { about::pseudocode(&panel.handle.read(), lang) }
             }
             // The controls come last, so that *Next* is in the same place in every step.
-            { step_controls(lesson, cx) }
+            { props.lesson_state.main_button().map(|button| step_controls(lesson, button, cx)) }
         </>
     }
 }
@@ -266,80 +244,7 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
     }
 }
 
-/// Returns the number of actions counted against a goal's budget.
-fn actions_used(goal_status: &GoalStatus) -> u32 {
-    goal_status.usage.iter().map(|(_, used, _)| used).sum()
-}
-
-/// Returns a hint on how to perform the action with this verb.
-fn action_hint(verb: &str) -> Option<LocalizedText> {
-    Some(match verb {
-        // The command form is already displayed.
-        "do" => return None,
-        "crash" => strings::CRASH_HINT,
-        "pause" => strings::PAUSE_HINT,
-        "cut" => strings::CUT_HINT,
-        "drop" | "duplicate" | "hold" => strings::MESSAGE_HINT,
-        _ => strings::DEFAULT_HINT,
-    })
-}
-
-/// Renders a goal with its status and budget.
-fn goal_view(lesson: &LessonProgress, cx: &RenderContext) -> Html {
-    let lang = cx.lang;
-    let Some((goal, goal_status)) = lesson.goal() else { return html! {} };
-    let time_limit = format_seconds(goal.within_us);
-    let (glyph, class, text) = match goal_status {
-        status if status.is_achieved() && lesson.is_solution_shown() => {
-            (Icon::Seen, "pending", strings::GOAL_SHOWN)
-        }
-        status if status.is_achieved() => (Icon::Check, "ok", strings::GOAL_WON),
-        status if status.has_altered_start => (Icon::Cross, "bad", strings::GOAL_CHANGED),
-        status if status.is_over_budget() => (Icon::Cross, "bad", strings::GOAL_OVER_BUDGET),
-        status if status.is_expired => (Icon::Cross, "bad", strings::GOAL_LATE),
-        _ => (Icon::Pending, "pending", strings::GOAL_OPEN),
-    };
-    let hint = goal_status
-        .usage
-        .iter()
-        .filter(|(_, used, allowed)| used < allowed)
-        .find_map(|(verb, ..)| action_hint(verb));
-    let is_done = goal_status.is_achieved() && !lesson.is_solution_shown();
-    let needs_retry = goal_status.is_expired
-        || goal_status.has_altered_start
-        || goal_status.is_over_budget()
-        || lesson.is_solution_shown();
-    html! {
-        <div class="prompt">
-            <div class="goal-header">
-                <p class="label">{ strings::GOAL.get(lang) }</p>
-                if !is_done && !lesson.is_solution_shown() {
-                    <button type="button" class="solve" onclick={cx.on_click(LessonIntent::Solve)}>{ strings::SHOW_SOLUTION.get(lang) }</button>
-                    if lesson.is_diagram_hidden() {
-                        <button type="button" class="solve" onclick={cx.on_click(LessonIntent::RevealDiagram)}>{ strings::REVEAL_DIAGRAM.get(lang) }</button>
-                    }
-                }
-            </div>
-            <p class={classes!("goal-status", class)}>{ icon(glyph) }{ text.fill(lang, &[("time", &time_limit)]) }</p>
-            if let (Some(explanation), true) = (&goal.explanation, goal_status.is_achieved()) { <p class="explanation">{ lesson.interpolate(explanation, lang) }</p> }
-            <ul class="budget">
-                { for goal_status.usage.iter().map(|(verb, used, allowed)| html! {
-                    <li class={classes!((used > allowed).then_some("bad"))}>
-                        <span>{ verb_label(verb, lang) }</span><b>{ format!("{used} / {allowed}") }</b>
-                    </li>
-                }) }
-            </ul>
-            if let (Some(hint_text), false) = (hint, is_done || needs_retry) { <p class="hint">{ hint_text.get(lang) }</p> }
-            if !is_done && needs_retry {
-                <div class="btn-row">
-                    <button type="button" class="btn" onclick={cx.on_click(LessonIntent::Replay)}>{ strings::TRY_AGAIN.get(lang) }</button>
-                </div>
-            }
-        </div>
-    }
-}
-
-fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
+fn step_controls(lesson: &LessonProgress, main: MainButton, cx: &RenderContext) -> Html {
     let lang = cx.lang;
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
     let dot = |index: usize| {
@@ -354,23 +259,19 @@ fn step_controls(lesson: &LessonProgress, cx: &RenderContext) -> Html {
     };
     let is_back_disabled = position == 0 && host::is_embedded();
     let back = if position == 0 && !is_back_disabled { strings::LEAVE } else { strings::BACK };
-    // During an animation the same button becomes Skip, so that the layout does not shift.
-    let intent = continue_intent(lesson);
-    let next = match intent {
-        LessonIntent::Skip => strings::SKIP,
-        LessonIntent::RevealAnswers => strings::SHOW_ANSWER,
-        _ if lesson.has_next() => strings::NEXT,
-        _ => strings::FINISH,
-    };
-    // The options, not this button, should attract the reader's attention.
-    let class = classes!("btn", "primary", (intent == LessonIntent::RevealAnswers).then_some("reveal"));
+    let class = classes!(
+        "btn",
+        "primary",
+        (!main.is_suggested).then_some("optional"),
+        (main.intent == LessonIntent::RevealAnswers).then_some("reveal")
+    );
     html! {
         <div class="lesson-nav">
             <div class="step-dots" aria-hidden="true">{ for (0..count).map(dot) }</div>
             <button type="button" class="btn replay" onclick={cx.on_click(LessonIntent::Replay)}
                 aria-label={strings::REPLAY_STEP.get(lang)} title={strings::REPLAY_STEP.get(lang)}>{ icon(Icon::Replay) }</button>
             <button type="button" class="btn" disabled={is_back_disabled} onclick={cx.on_click(LessonIntent::Back)}>{ back.get(lang) }</button>
-            <button type="button" {class} onclick={cx.on_click(intent)}>{ next.get(lang) }</button>
+            <button type="button" {class} onclick={cx.on_click(main.intent)}>{ main.label.get(lang) }</button>
         </div>
     }
 }

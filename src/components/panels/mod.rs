@@ -13,6 +13,7 @@ mod copy_field;
 mod course_links;
 mod downloads;
 mod event_log;
+mod exercise;
 mod experiment_sheet;
 mod fault_bar;
 mod fault_sheet;
@@ -43,11 +44,13 @@ pub(crate) use branch_sheet::BranchSheet;
 pub(crate) use compare::{CompareSheet, cost_table};
 pub(crate) use console::ConsolePanel;
 pub(crate) use event_log::EventLog;
+pub(crate) use exercise::move_bar;
 pub(crate) use experiment_sheet::ExperimentSheet;
 pub(crate) use fault_bar::fault_bar;
 pub(crate) use fault_sheet::FaultSheet;
 use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::view::panels::exercise::ExerciseRules;
 use faultscope_framework::lab::i18n::Lang;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
@@ -75,6 +78,8 @@ pub(crate) struct PanelProps {
     pub handle: SessionHandle,
     pub lang: Lang,
     pub selection: Selection,
+    /// The exercise that restricts the actions, if one is open.
+    pub rules: Option<ExerciseRules>,
     /// Receives the user's intents.
     pub on_intent: Callback<Intent>,
 }

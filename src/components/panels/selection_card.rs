@@ -63,7 +63,7 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
     let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
-    let actions = node_actions(session, id, props.lang);
+    let actions = node_actions(session, id, props.rules.as_ref(), props.lang);
     let inspect = {
         let on_intent = props.on_intent.clone();
         Callback::from(move |_: MouseEvent| {
@@ -74,6 +74,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
     let content = html! {
         <>
             { inspector::node_header(session, node, &name, props.lang) }
+            if actions.is_empty() && props.rules.is_some() { { no_move_note(props) } }
             <ul class="context-actions">
                 { for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }
                 { reset_buttons(session, id, props) }
@@ -86,6 +87,10 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
         </>
     };
     Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name)]), content))
+}
+
+fn no_move_note(props: &PanelProps) -> Html {
+    html! { <p class="no-move">{ strings::NO_MOVE_HERE.get(props.lang) }</p> }
 }
 
 /// Renders buttons that reset a dragged node's position.
@@ -116,7 +121,7 @@ fn reset_buttons(session: &Session, id: NodeId, props: &PanelProps) -> Html {
 fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelProps) -> (String, Html) {
     let name = flight.body.name();
     let kind = session.lab().message_kind(name).map_or(0, |kind| kind.ink);
-    let actions = message_actions(flight, props.lang);
+    let actions = message_actions(session, flight, props.rules.as_ref(), props.lang);
     let content = html! {
         <>
             <div class="selection-header">
@@ -124,6 +129,7 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
                 <b>{ name }</b>
                 <span>{ inspector::describe_route(session, flight, props.lang) }</span>
             </div>
+            if actions.is_empty() { { no_move_note(props) } }
             <ul class="context-actions">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
         </>
     };

@@ -50,7 +50,7 @@ pub(crate) fn ShareSheet(LessonProps { panel: props, lesson_state, .. }: &Lesson
                 <LessonDownloads {lesson} source={session.user_lesson().map(ToString::to_string)} {lang} />
             }
             { record_button(&props.on_intent, lang) }
-            <Downloads handle={props.handle.clone()} {lang} selection={props.selection} on_intent={props.on_intent.clone()} />
+            <Downloads ..props.clone() />
             <OpenFile {lang} on_intent={props.on_intent.clone()} />
         </Sheet>
     }

@@ -12,6 +12,7 @@ use faultscope_controller::view::panes::Pane;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{MonitorStatus, Property};
 use yew::prelude::*;
@@ -21,7 +22,7 @@ use super::{LabPage, Msg};
 use crate::components::diagram::accessible_list;
 use crate::components::direct_controls::DirectControls;
 use crate::components::icons::icon;
-use crate::components::panels::{LessonProps, PanelProps, fault_bar, legend_sheet};
+use crate::components::panels::{LessonProps, PanelProps, fault_bar, legend_sheet, move_bar};
 use crate::components::playback_controls::{
     PlaybackControlsProps, playback_bar_row, playback_controls, time_panel,
 };
@@ -103,18 +104,13 @@ impl LabPage {
         self.controller.visible_mode() != ViewMode::Inspect && self.controller.comparison().is_none()
     }
 
-    /// Renders the lab's direct controls. A lesson offers them only in its exercises and where a step hands them over.
+    /// Renders the lab's direct controls. A lesson offers only those that a step hands over.
     fn view_direct_controls(&self, panel: PanelProps) -> Html {
-        let Some(lesson) = self.controller.lesson_state().active() else {
-            return html! { <DirectControls key="free" {panel} goal={None} /> };
-        };
-        if !lesson.controls().is_empty() {
-            return html! { <DirectControls key="step" {panel} goal={None} only={lesson.controls().to_vec()} /> };
+        match self.controller.lesson_state().active().map(LessonProgress::controls) {
+            None => html! { <DirectControls key="free" {panel} /> },
+            Some([]) => Html::default(),
+            Some(keys) => html! { <DirectControls key="step" {panel} only={keys.to_vec()} /> },
         }
-        let Some((goal, _)) = lesson.goal().filter(|_| !lesson.is_in_transition()) else {
-            return Html::default();
-        };
-        html! { <DirectControls key={lesson.link_token()} {panel} goal={goal.clone()} /> }
     }
 
     fn view_diagram(
@@ -127,9 +123,10 @@ impl LabPage {
         let panel = self.panel_props(lang, on_intent);
         let session = self.controller.session().read();
         let label = session.lab().title.get(lang);
+        let (exercise, tool) = (self.controller.exercise_view(), self.controller.selection().tool);
         html! {
-            <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={self.controller.selection().tool.map(tool_name)}>
-                if !is_on_call { { fault_bar(&panel, self.controller.selection().tool) } }
+            <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
+                if !is_on_call && exercise.is_none() { { fault_bar(&panel, tool) } }
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
                     aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
@@ -151,6 +148,7 @@ impl LabPage {
                     }
                     { accessible_list(&panel) }
                 }
+                { exercise.map(|view| move_bar(&view, tool, lang, on_intent)) }
             </section>
         }
     }
@@ -351,6 +349,7 @@ impl LabPage {
             handle: self.controller.session().clone(),
             lang,
             selection: self.controller.selection().item,
+            rules: self.controller.exercise_rules(),
             on_intent: on_intent.clone(),
         }
     }
@@ -383,8 +382,8 @@ impl LabPage {
     }
 
     fn lesson_props(&self, panel: PanelProps) -> LessonProps {
-        let origin = self.controller.lesson_origin();
-        LessonProps { panel, lesson_state: self.controller.lesson_state().clone(), origin }
+        let (origin, exercise) = (self.controller.lesson_origin(), self.controller.exercise_view());
+        LessonProps { panel, lesson_state: self.controller.lesson_state().clone(), origin, exercise }
     }
 
     fn view_tab_panel(&self, ctx: &Context<Self>, on_intent: &Callback<Intent>) -> Html {

@@ -2,7 +2,6 @@
 
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{CursorTransition, MAX_STEPS_PER_FRAME, Pace, PlaybackTarget};
 use faultscope_framework::run::session::{RandomFaults, Session};
 use faultscope_sim::{Action, ScheduledAction};
@@ -21,6 +20,9 @@ use crate::{speed, strings};
 impl Controller {
     /// Applies actions at the cursor as one edit, without pausing playback. In an exercise, also starts playback.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
+        if self.refuses_actions(actions) {
+            return;
+        }
         self.selection.lesson_nodes.clear();
         match self.run.edit(|session| session.apply_actions(actions)) {
             Ok(()) => {
@@ -36,7 +38,7 @@ impl Controller {
     /// Applies a direct control's actions and starts playback, unless one was rejected.
     pub(super) fn act_and_play(&mut self, actions: &[Action]) {
         // An exercise starts and stops playback itself.
-        let is_exercise = self.lesson.state.active().is_some_and(LessonProgress::has_open_goal);
+        let is_exercise = self.exercise_rules().is_some();
         let before = self.run.read().spec_without_cursor();
         self.apply_actions(actions);
         if !is_exercise && self.run.read().spec_without_cursor() != before {

@@ -11,7 +11,11 @@ use crate::{actions, strings};
 
 impl Controller {
     pub(super) fn on_tap(&mut self, target: Selection) {
-        if self.skip_animation() {
+        if self.is_playing_effects() {
+            if target != Selection::Nothing {
+                self.pause_effects();
+            }
+        } else if self.skip_animation() {
             return;
         }
         let action =

@@ -1,5 +1,6 @@
 //! Dispatches intents, and handles those that move the cursor or change the view.
 
+use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::PlaybackTarget;
 use faultscope_framework::run::session::Session;
 
@@ -17,13 +18,14 @@ impl Controller {
     pub(super) fn on_intent(&mut self, intent: Intent) {
         let lang = self.environment.lang;
         self.selection.nudged = None;
-        if self.interrupt_animation(&intent) {
+        if self.refuses(&intent) || self.interrupt_animation(&intent) {
             return;
         }
         match intent {
             Intent::TogglePlay if self.player.playback.is_playing() => self.pause(),
             Intent::TogglePlay => match self.lesson.state.play_intent() {
                 Some(intent) => self.on_lesson_intent(intent),
+                None if self.let_time_pass() => {}
                 None => {
                     self.rewind_ended_clip();
                     self.play();
@@ -151,14 +153,18 @@ impl Controller {
             | Intent::Highlight(_)
             | Intent::SetViewMode(_)
             | Intent::AutomaticSpeed
+            | Intent::Lesson(LessonIntent::ShowHint)
             | Intent::Speed(_) => false,
+            _ if self.is_playing_effects() => self.interrupt_effects(intent),
             Intent::TogglePlay
                 if self.lesson.state.active().is_some() && self.player.playback.toggle_transition() =>
             {
                 true
             }
-            // An action applies at the displayed time, not at the animation's target.
-            Intent::Act(_) | Intent::ActAndPlay(_) => {
+            // An action applies at the displayed time, unless that is before the start of an exercise.
+            Intent::Act(_) | Intent::ActAndPlay(_)
+                if !self.lesson.state.active().is_some_and(LessonProgress::has_open_goal) =>
+            {
                 self.stop_animation();
                 false
             }

@@ -14,11 +14,12 @@ use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_sim::RunSpec;
 
 use super::Controller;
+use super::exercises::CurrentExercise;
 use crate::effect::Effect;
-use crate::intent::{LessonIntent, Overlay, Selection, Tab};
+use crate::intent::{LessonIntent, Selection, Tab};
 use crate::lesson::LessonState;
+use crate::strings;
 use crate::view_mode::ViewMode;
-use crate::{speed, strings};
 
 /// A placeholder source for a user's lesson while it loads.
 static USER_LESSON: LessonSource = LessonSource { id: "", title: strings::LESSON, is_core: false, text: "" };
@@ -33,6 +34,7 @@ pub(super) struct CurrentLesson {
     pub(super) recorded_run: Option<Box<Session>>,
     /// The id and text of the lesson that is loading, if it needs no fetching.
     pub(super) available_text: Option<(&'static str, String)>,
+    pub(super) exercise: Option<CurrentExercise>,
 }
 
 impl Controller {
@@ -55,6 +57,9 @@ impl Controller {
                 self.navigate_lesson(&|lesson, session| lesson.go_to_step(index, session));
             }
             LessonIntent::Solve => self.navigate_lesson(&LessonProgress::solve),
+            LessonIntent::Wait => _ = self.let_time_pass(),
+            LessonIntent::Retry => self.retry_exercise(),
+            LessonIntent::ShowHint => self.show_hint(),
             LessonIntent::Back if state.lesson().is_some_and(|lesson| lesson.position() == 0) => {
                 // An embed has no list of lessons from which to reopen this one.
                 if self.clip.is_none() {
@@ -191,7 +196,6 @@ impl Controller {
         self.lesson.state = LessonState::Open(Rc::new(lesson));
         self.hide_future();
         self.highlight_step_nodes();
-        self.adapt_speed();
         Ok(())
     }
 
@@ -209,7 +213,7 @@ impl Controller {
         }
     }
 
-    /// Ends the lesson and, if it is one of the lab's own and no task was skipped, records it as completed.
+    /// Ends the lesson and, if no task was skipped, records it as completed.
     fn end_lesson(&mut self) {
         if self.lesson.recorded_run.is_some() {
             return self.leave_lesson();
@@ -217,15 +221,21 @@ impl Controller {
         let Some(lesson) = self.lesson.state.lesson_mut() else { return };
         lesson.end();
         self.run.edit(|session| session.set_focus(Focus::default()));
-        let lab = self.run.read().lab();
-        if let Some(source) = lab.lessons.iter().find(|source| source.id == lesson.lesson().id)
-            && self.lesson.user_text.is_none()
-            && lesson.is_solved()
-        {
-            self.effects.push(Effect::StoreCompletedLesson(lab, source.id));
+        if lesson.is_solved() {
+            self.record_completion();
         }
         self.selection.lesson_nodes.clear();
         self.run.edit(Session::play_initial_span);
+    }
+
+    /// Records the open lesson as completed, if it is one of the lab's own.
+    pub(super) fn record_completion(&mut self) {
+        let Some(lesson) = self.lesson.state.lesson().filter(|_| self.lesson.user_text.is_none()) else {
+            return;
+        };
+        let lab = self.run.read().lab();
+        let source = lab.lessons.iter().find(|source| source.id == lesson.lesson().id);
+        self.effects.extend(source.map(|source| Effect::StoreCompletedLesson(lab, source.id)));
     }
 
     fn leave_lesson(&mut self) {
@@ -239,29 +249,11 @@ impl Controller {
         }
     }
 
-    /// Closes the action menu and starts playback after the user acts in an exercise, so that the effect is
-    /// seen.
-    pub(super) fn on_exercise_action(&mut self) {
-        if !self.lesson.state.active().is_some_and(LessonProgress::has_open_goal) {
-            return;
-        }
-        self.selection.shows_popover = false;
-        self.layout.overlay.take_if(|overlay| matches!(overlay, Overlay::Actions | Overlay::Faults));
-        self.stop_animation();
-        self.lesson.state.sync(&self.run.handle);
-        if self.lesson.state.is_attempting_goal() {
-            self.play();
-        } else {
-            self.pause();
-        }
-    }
-
     /// Shows a lesson step's task and highlighted nodes once the run has reached it.
     pub(super) fn on_lesson_step_reached(&mut self) {
         if let Some(lesson) = self.lesson.state.lesson_mut().filter(|lesson| lesson.is_in_transition()) {
             lesson.finish_transition();
             self.highlight_step_nodes();
-            self.adapt_speed();
         }
     }
 
@@ -276,21 +268,6 @@ impl Controller {
         if let Some(&node) = selection.lesson_nodes.first() {
             selection.select(Selection::Node(node), false);
         }
-    }
-
-    /// Picks a speed that suits the lesson's goal, unless the user has chosen one. At the default speed, five
-    /// virtual seconds would take 100 real seconds.
-    fn adapt_speed(&mut self) {
-        if self.player.is_speed_chosen {
-            return;
-        }
-        self.player.speed = if self.is_on_call() {
-            speed::ON_CALL_SPEED
-        } else {
-            let solution_us =
-                self.lesson.state.lesson().and_then(|lesson| lesson.solution_us(&self.run.read()));
-            solution_us.map_or(speed::DEFAULT_SPEED, speed::speed_for)
-        };
     }
 
     /// Discards the steps simulated past the cursor on opening, so that they do not spoil the lesson.

@@ -126,7 +126,7 @@ impl Controller {
         self.announce_summary();
         self.on_lesson_step_reached();
         // The intent that skipped the animation must see the state of the step's goal.
-        self.lesson.state.sync(&self.run.handle);
+        self.sync_lesson();
     }
 
     /// Pauses and announces the current step after the user moved the cursor.
@@ -142,6 +142,10 @@ impl Controller {
         let real_us = self.player.clock.tick(now_ms);
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
+        if self.is_planning() && !self.player.playback.is_moving() {
+            self.plan_attempt();
+            return Cause::Frame { is_refresh_due: !self.is_planning() };
+        }
         let is_refresh_due = match self.advance_playback(real_us) {
             TickOutcome::ReachedTarget | TickOutcome::NotFound | TickOutcome::RunEnded => true,
             // The steps that a search simulates may be discarded, so do not show them.

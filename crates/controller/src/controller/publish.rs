@@ -126,13 +126,9 @@ impl Controller {
             && (before.is_moving || self.run.read().cursor_position() != before.cursor)
     }
 
-    /// Re-evaluates the lesson, pauses if that decides an exercise, and makes the panels re-render.
+    /// Re-evaluates the lesson and makes the panels re-render.
     fn refresh_panels(&mut self) {
-        let was_attempting = self.lesson.state.is_attempting_goal();
-        self.lesson.state.sync(&self.run.handle);
-        if was_attempting && !self.lesson.state.is_attempting_goal() && self.player.is_continuous() {
-            self.pause();
-        }
+        self.sync_lesson();
         self.store_lesson_link();
         self.run.handle.mark_changed();
         self.effects.push(Effect::PanelsRefreshed);
@@ -142,7 +138,7 @@ impl Controller {
     fn schedule_frame(&mut self) {
         let is_behind = self.comparison.as_ref().is_some_and(|comparison| comparison.is_behind);
         let is_moving = self.player.playback.is_moving() || self.player.motion.is_settling() || is_behind;
-        let needs_frame = is_moving && !self.environment.is_hidden;
+        let needs_frame = (is_moving || self.is_planning()) && !self.environment.is_hidden;
         if !needs_frame {
             self.player.clock.reset();
         }

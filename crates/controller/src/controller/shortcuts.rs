@@ -7,7 +7,7 @@ use faultscope_sim::Action;
 use super::Controller;
 use crate::effect::Effect;
 use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tab, Tool};
-use crate::lesson::{LessonState, continue_intent};
+use crate::lesson::LessonState;
 use crate::shortcuts::Shortcut;
 use crate::view_mode::ViewMode;
 use crate::{actions, speed};
@@ -26,7 +26,7 @@ impl Controller {
                 | Shortcut::Faster
                 | Shortcut::TogglePlay
         );
-        if (!keeps_animation && self.skip_animation())
+        if (!keeps_animation && !self.is_playing_effects() && self.skip_animation())
             || (self.is_on_call() && !shortcut.is_available_on_call())
         {
             return;
@@ -92,7 +92,8 @@ impl Controller {
         let session = self.run.read();
         match self.lesson.state.active() {
             _ if !self.shows_lesson_panel() => None,
-            Some(lesson) => Some(continue_intent(lesson)),
+            Some(_) if self.is_playing_effects() => Some(LessonIntent::Skip),
+            Some(_) => self.lesson.state.main_button().map(|button| button.intent),
             None => {
                 let shows_introduction = self.lesson.state == LessonState::About
                     && !self.layout.is_recording

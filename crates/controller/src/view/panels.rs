@@ -5,6 +5,7 @@ pub mod command;
 pub mod context_actions;
 pub mod downloads;
 pub mod event_log;
+pub mod exercise;
 pub mod experiment_form;
 pub mod fault_forms;
 pub mod search_form;

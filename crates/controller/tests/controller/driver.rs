@@ -18,7 +18,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_labs::{LABS, catalogue};
 use faultscope_scene::Theme;
 
-/// The time between frames, in milliseconds.
+/// The default time between frames, in milliseconds.
 const FRAME_MS: f64 = 20.0;
 /// The number of frames after which a wait fails: ten minutes on the virtual clock.
 const MAX_FRAMES: u32 = 30_000;
@@ -28,6 +28,8 @@ pub(crate) struct Page {
     pub(crate) controller: Controller,
     /// The virtual clock, in milliseconds. Only frames advance it.
     pub(crate) now_ms: f64,
+    /// The time between frames, in milliseconds.
+    pub(crate) frame_ms: f64,
     /// The history entries up to the current one.
     history: Vec<HistoryEntry>,
     is_url_update_pending: bool,
@@ -95,6 +97,7 @@ impl Page {
         let mut page = Self {
             controller,
             now_ms: 0.0,
+            frame_ms: FRAME_MS,
             history,
             is_url_update_pending: false,
             is_frame_requested: false,
@@ -185,7 +188,7 @@ impl Page {
     pub(crate) fn frame(&mut self) -> bool {
         let was_requested = std::mem::take(&mut self.is_frame_requested);
         if was_requested {
-            self.now_ms += FRAME_MS;
+            self.now_ms += self.frame_ms;
             self.input(Input::Frame(self.now_ms));
         }
         was_requested

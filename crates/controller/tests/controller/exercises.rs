@@ -1,61 +1,190 @@
 //! Exercises: the reader's actions, their budget, the stored solution and the on-call console.
 
 use faultscope_controller::intent::{Intent, LessonIntent, Overlay, Selection};
+use faultscope_controller::view::panels::context_actions::node_actions;
+use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Environment, Input};
 use faultscope_core::NodeId;
-use faultscope_framework::run::lesson::GoalStatus;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::attempt::AttemptState;
+use faultscope_framework::run::lesson::{GoalStatus, Lesson};
+use faultscope_framework::run::lesson_link;
 use faultscope_labs::LABS;
 use faultscope_sim::Action;
 use faultscope_testing::by_tier;
 
 use super::driver::{Page, lesson_link, lessons_of};
 
-/// An exercise that is solved by pausing the leader, `n1`, until another server is elected, and resuming it.
-const ELECTION_EXERCISE: &str = "raft:basic;r1;s1;clients=1;commands=0;pstory_first-election_5";
+/// The leader in [`election_exercise`].
 const LEADER: NodeId = NodeId::server(1);
+const FOLLOWER: NodeId = NodeId::server(2);
+
+/// Opens the last step of a built-in lesson.
+fn open_exercise(lab: &str, id: &str, environment: Environment) -> Page {
+    let lesson = Lesson::parse(faultscope_labs::lab(lab).unwrap().lesson(id).unwrap().text).unwrap();
+    Page::open_in(&lesson_link(&lesson, lesson.steps.len() - 1), None, environment)
+}
+
+/// Opens an exercise that is solved by pausing the leader until another server is elected, and resuming it.
+fn election_exercise(environment: Environment) -> Page {
+    open_exercise("raft", "first-election", environment)
+}
+
+/// Opens a user's lesson whose only step has this goal, once the Raft servers have elected `n1`.
+fn user_exercise(goal: &str) -> Page {
+    let run = "raft:basic;r1;s1;clients=1;commands=0";
+    let text = format!(
+        "run {run}\nstep\n  until n1.role = leader\n  text: Go\n  goal\n    {}",
+        goal.replace("; ", "\n    ")
+    );
+    let mut page = Page::open(&lesson_link::join(run, &text));
+    page.settle();
+    page
+}
 
 fn goal_status(page: &Page) -> &GoalStatus {
     page.lesson().goal().expect("the step should have a goal").1
 }
 
-#[test]
-fn acting_starts_playback_and_reaching_the_goal_stops_it() {
-    let mut page =
-        Page::open_in(ELECTION_EXERCISE, None, Environment { is_phone: true, ..Environment::default() });
-    let act = |page: &mut Page, action| {
-        page.input(Input::Tap(Selection::Node(LEADER)));
-        assert_eq!(page.controller.layout().overlay, Some(Overlay::Actions));
-        page.send(Intent::Act(action));
-        assert_eq!(page.controller.layout().overlay, None, "the sheet would cover the effect");
-    };
-    act(&mut page, Action::Pause(LEADER));
-    assert!(page.is_playing());
-    assert!(goal_status(&page).usage.iter().any(|(verb, used, _)| verb == "pause" && *used == 1));
-    page.wait_until(|page| page.session().now_us() > 620_000);
-    page.send(Intent::TogglePlay);
-    act(&mut page, Action::Resume(LEADER));
-    page.settle();
-    assert!(goal_status(&page).is_achieved() && !page.is_playing());
-    assert!(page.url().contains(&format!(";t{};", page.session().step())), "{}", page.url());
+fn view(page: &Page) -> ExerciseView {
+    page.controller.exercise_view().expect("the step should have an exercise")
+}
 
-    page.send_lesson(LessonIntent::Next);
-    assert!(page.lesson().has_ended());
-    assert!(page.controller.environment.completed_lessons.contains(page.session().lab(), "first-election"));
+/// Sends an intent and returns the state at which playback stops.
+fn play(page: &mut Page, intent: Intent) -> AttemptState {
+    page.send(intent);
+    page.settle();
+    view(page).state
+}
+
+fn menu(page: &Page, node: NodeId) -> Vec<Action> {
+    let items = node_actions(&page.session(), node, page.controller.exercise_rules().as_ref(), Lang::En);
+    items.into_iter().map(|item| item.action).collect()
+}
+
+const WAIT: Intent = Intent::Lesson(LessonIntent::Wait);
+
+#[test]
+fn playback_stops_for_the_next_move_and_solving_is_recorded_at_once() {
+    for prefers_reduced_motion in [false, true] {
+        let mut page = election_exercise(Environment {
+            is_phone: true,
+            prefers_reduced_motion,
+            ..Environment::default()
+        });
+        let act = |page: &mut Page, action| {
+            page.input(Input::Tap(Selection::Node(LEADER)));
+            assert_eq!(page.controller.layout().overlay, Some(Overlay::Actions));
+            let state = play(page, Intent::Act(action));
+            assert_eq!(page.controller.layout().overlay, None, "the sheet would cover the effect");
+            state
+        };
+        assert_eq!(view(&page).state, AttemptState::Ready);
+        assert_eq!(act(&mut page, Action::Pause(LEADER)), AttemptState::Turn);
+        assert!(view(&page).report.summary.contains("becomes leader"), "{:?}", view(&page).report);
+        assert_eq!(act(&mut page, Action::Resume(LEADER)), AttemptState::Solved);
+        assert!(page.url().contains(&format!(";t{};", page.session().step())), "{}", page.url());
+        assert!(
+            page.controller.environment.completed_lessons.contains(page.session().lab(), "first-election")
+        );
+        assert_eq!(page.controller.lesson_state().main_button().unwrap().label.get(Lang::En), "Finish");
+    }
 }
 
 #[test]
-fn playback_stops_at_the_time_limit_and_the_step_can_be_tried_again() {
-    let mut page = Page::open(ELECTION_EXERCISE);
-    let start = page.session().cursor_position();
+fn idle_time_names_the_awaited_timer_and_a_tap_pauses_instead_of_skipping() {
+    let mut page = election_exercise(Environment::default());
     page.send(Intent::Act(Action::Pause(LEADER)));
+    page.wait_until(|page| matches!(view(page).state, AttemptState::Waiting(..)));
+    assert!(view(&page).report.headline.contains("election"), "{:?}", view(&page).report);
+    let position = page.session().cursor_position();
+    page.input(Input::Tap(Selection::Node(LEADER)));
     page.settle();
-    assert!(goal_status(&page).is_expired && !goal_status(&page).is_achieved());
-    page.send_lesson(LessonIntent::Replay);
-    page.settle();
-    assert_eq!(page.session().cursor_position(), start);
-    assert!(page.lesson().has_open_goal() && !goal_status(&page).is_expired);
+    assert_eq!((view(&page).state, page.session().cursor_position()), (AttemptState::Paused, position));
+    assert_eq!(play(&mut page, Intent::TogglePlay), AttemptState::Turn);
+}
+
+#[test]
+fn miss_offers_another_try_and_a_hint() {
+    let mut page = election_exercise(Environment::default());
+    let start = page.session().cursor_position();
+    assert!(view(&page).hints.is_empty());
+    assert_eq!(play(&mut page, Intent::Act(Action::Pause(FOLLOWER))), AttemptState::Missed);
+    let ExerciseView { report, hints, .. } = view(&page);
+    assert!(
+        report.headline.starts_with("Not yet: ") && report.summary.starts_with("You froze n2."),
+        "{report:?}"
+    );
+    assert!(report.reason.contains("n2") && hints.len() == 1, "{report:?}");
+    page.send(Intent::StepBack);
+    assert_eq!(view(&page).report, report, "reviewing the attempt should keep its verdict");
+
+    assert_eq!(play(&mut page, Intent::Lesson(LessonIntent::Retry)), AttemptState::Ready);
+    assert_eq!((page.session().cursor_position(), view(&page).hints), (start, hints));
     assert!(goal_status(&page).usage.iter().all(|(_, used, _)| *used == 0));
+}
+
+#[test]
+fn only_allowed_actions_are_offered_or_accepted() {
+    let mut page = election_exercise(Environment::default());
+    let before = page.session().spec_without_cursor();
+    assert_eq!(menu(&page, LEADER), [Action::Pause(LEADER)]);
+    ["x", "d", "h", "f", "c"].into_iter().for_each(|key| page.key(key));
+    assert_eq!((page.controller.selection().tool, page.controller.layout().overlay), (None, None));
+    page.send(Intent::Act(Action::Crash { node: LEADER, keep: 0 }));
+    assert!(page.controller.notice().is_some());
+    page.send(Intent::SeekStep(0));
+    page.send(Intent::Act(Action::Pause(LEADER)));
+    assert_eq!(page.session().spec_without_cursor(), before);
+
+    assert_eq!(play(&mut page, WAIT), AttemptState::Ready, "playback should return to the start");
+    play(&mut page, Intent::Act(Action::Pause(LEADER)));
+    assert_eq!((menu(&page, LEADER), menu(&page, FOLLOWER)), (vec![Action::Resume(LEADER)], Vec::new()));
+    assert_eq!(play(&mut page, Intent::Undo), AttemptState::Ready);
+    assert_eq!(menu(&page, FOLLOWER), [Action::Pause(FOLLOWER)]);
+}
+
+#[test]
+fn repair_that_could_succeed_prevents_a_miss_until_the_time_limit() {
+    let mut page = election_exercise(Environment::default());
+    play(&mut page, Intent::Act(Action::Pause(LEADER)));
+    assert_eq!(play(&mut page, WAIT), AttemptState::Settled);
+    page.reload();
+    page.settle();
+    assert!(view(&page).state.can_wait(), "{:?}", view(&page).state);
+    while play(&mut page, WAIT).can_wait() {
+        assert!(!goal_status(&page).is_expired);
+    }
+    assert!(view(&page).report.reason.contains("time limit"), "{:?}", view(&page).report);
+}
+
+#[test]
+fn repairs_that_the_solution_does_not_use_are_searched_in_combination() {
+    // Only restarting both servers restores a majority, and the solution crashes others.
+    let goal = "reach n1.status = down and n2.status = up and n3.status = up and count status = down = 1 and \
+                n2.term >= 2; allow crash 3; solve do crash.n1";
+    for (crashed, expected) in [([1, 2, 3], AttemptState::Settled), ([4, 2, 3], AttemptState::Missed)] {
+        let mut page = user_exercise(goal);
+        for number in crashed {
+            page.send(Intent::Act(Action::Crash { node: NodeId::server(number), keep: 0 }));
+        }
+        page.settle();
+        assert_eq!(view(&page).state, expected, "{crashed:?}");
+    }
+}
+
+#[test]
+fn lesson_without_offers_or_feedback_gets_buttons_and_a_reason() {
+    let mut page = user_exercise("reach n1.commit >= 1; allow do 1; solve do do.n1.write.x.7");
+    let group = view(&page).groups.remove(0);
+    assert!(group.label.ends_with("x 7") && group.buttons.len() > 1, "{group:?}");
+    assert_eq!(menu(&page, FOLLOWER), [Action::parse("do.n2.write.x.7").unwrap()]);
+    assert_eq!(play(&mut page, group.buttons[0].intent.clone()), AttemptState::Solved);
+
+    let mut page = user_exercise("reach n2.term >= 2; allow crash 1; solve do crash.n1");
+    assert_eq!(play(&mut page, Intent::Act(Action::parse("crash.c1").unwrap())), AttemptState::Missed);
+    assert_eq!(view(&page).report.headline, "Not yet: “term” of n2 is 1, and the goal needs >= 2");
 }
 
 #[test]
@@ -69,7 +198,18 @@ fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
             page.send_lesson(LessonIntent::Solve);
             page.settle();
             assert!(goal_status(&page).is_achieved() && page.lesson().is_solution_shown(), "{}", lesson.id);
-            assert!(!page.lesson().is_solved(), "{}", lesson.id);
+            assert!(
+                !page.controller.environment.completed_lessons.contains(lab, &lesson.id),
+                "{}",
+                lesson.id
+            );
+            assert_eq!(view(&page).state, AttemptState::SolutionShown, "{}", lesson.id);
+            assert_eq!(
+                play(&mut page, Intent::Lesson(LessonIntent::Retry)),
+                AttemptState::Ready,
+                "{}",
+                lesson.id
+            );
         }
     }
 }

@@ -1,7 +1,6 @@
 //! What a lesson remembers: the reader's predictions for its end, and its step across a reload.
 
 use faultscope_controller::intent::LessonIntent;
-use faultscope_controller::lesson::continue_intent;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
@@ -15,9 +14,12 @@ fn first_response_to_a_question_is_kept_until_the_end() {
     let [right, wrong] = [true, false].map(|it| options.iter().position(|option| option.is_correct == it));
     for choice in [right, wrong, None] {
         let mut page = Page::open(&lesson_link(&lesson, index));
-        page.send_lesson(choice.map_or_else(|| continue_intent(page.lesson()), LessonIntent::Choose));
+        page.send_lesson(choice.map_or_else(
+            || page.controller.lesson_state().main_button().unwrap().intent,
+            LessonIntent::Choose,
+        ));
         assert!(page.lesson().position() == index && page.lesson().is_revealed());
-        assert_eq!(continue_intent(page.lesson()), LessonIntent::Next);
+        assert_eq!(page.controller.lesson_state().main_button().unwrap().intent, LessonIntent::Next);
 
         page.send_lesson(LessonIntent::GoTo(index));
         page.send_lesson(LessonIntent::Choose(right.unwrap()));

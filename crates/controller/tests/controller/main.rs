@@ -4,6 +4,7 @@
 mod branches;
 mod driver;
 mod effects;
+mod exercise_feedback;
 mod exercises;
 mod lesson_end;
 mod lessons;

@@ -276,7 +276,7 @@ impl Learner {
             while self.attempt.is_planning() {
                 self.attempt.plan(&self.session, MAX_STEPS_PER_FRAME);
             }
-            let transition = self.attempt.transition(&self.lesson, &self.session);
+            let transition = self.attempt.transition(&self.lesson, &mut self.session);
             self.delay_us = transition.real_us();
             self.session.go_to(transition.end(), u64::MAX);
         }

@@ -19,8 +19,15 @@ use forecast::{Forecast, Outcome, Plan};
 use crate::lab::i18n::Lang;
 use crate::run::lesson::{Exercise, GoalStatus};
 use crate::run::lesson_progress::LessonProgress;
-use crate::run::playback::{CursorTransition, Pace};
+use crate::run::pacing::{CursorTransition, MAX_TRANSITION_US, Pace};
 use crate::run::session::Session;
+
+/// The real time for a stretch in which there is nothing to follow, in microseconds.
+const BRIEF_US: u64 = 900_000;
+/// The real time above which a move's effects are played without routine traffic, in microseconds.
+const LONG_US: u64 = 8_000_000;
+/// The longest real time for which a failed attempt plays before its verdict, in microseconds.
+const MAX_MISS_US: u64 = 9_000_000;
 
 /// The state of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -159,13 +166,24 @@ impl Attempt {
         }
     }
 
-    /// Returns the transition from the cursor to the next stop.
-    pub fn transition(&self, lesson: &LessonProgress, session: &Session) -> CursorTransition {
+    /// Returns the transition from the cursor to the next stop. If that would be long, the session's focus makes
+    /// routine traffic background until the lesson next restores it.
+    pub fn transition(&self, lesson: &LessonProgress, session: &mut Session) -> CursorTransition {
         let from = session.cursor_position();
-        // The dashboard shows none of the messages by which playback is paced.
-        let pace = if lesson.is_diagram_hidden() { Pace::Quick } else { Pace::Normal };
-        CursorTransition::new(session, from, &[self.plan.last_shown.max(from)], pace)
-            .ending_at(self.plan.stop.max(from))
+        let (last_shown, stop) = (self.plan.last_shown.max(from), self.plan.stop.max(from));
+        let is_miss = self.plan.outcome.is_miss();
+        // The dashboard shows none of the messages by which playback is paced, and a miss may have no effects.
+        if lesson.is_diagram_hidden() || (is_miss && last_shown == from) {
+            return CursorTransition::new(session, from, &[stop], Pace::Normal).within(BRIEF_US);
+        }
+        let mut transition = CursorTransition::new(session, from, &[last_shown], Pace::Normal);
+        if transition.real_us() > LONG_US {
+            let mut focus = session.focus().clone();
+            focus.ignored_types.extend(self.exercise.routine_types.iter().map(|name| (*name).to_owned()));
+            session.set_focus(focus);
+            transition = CursorTransition::new(session, from, &[last_shown], Pace::Normal);
+        }
+        transition.within(if is_miss { MAX_MISS_US } else { MAX_TRANSITION_US }).ending_at(stop)
     }
 
     /// Returns the state at the cursor. `is_playing` says whether playback is running or about to run.
@@ -190,8 +208,9 @@ impl Attempt {
         let timer = timers.find(|timer| (session.step() + 1..=self.plan.stop.step).contains(&timer.step))?;
         let world = session.world();
         let mut moving = world.messages_in_flight().filter(|message| !message.held && !message.waiting);
-        let is_idle =
-            moving.all(|message| session.variant().message_style(world, message, Lang::En).is_background);
+        let is_idle = moving.all(|message| {
+            session.focus().message_style(session.variant(), world, message, Lang::En).is_background
+        });
         is_idle.then_some(AttemptState::Waiting(timer.node, timer.name))
     }
 

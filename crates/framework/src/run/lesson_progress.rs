@@ -199,10 +199,21 @@ impl LessonProgress {
         Ok(transition)
     }
 
-    /// Returns the duration of the stored solution in microseconds, or `None` if there is no goal or the
-    /// solution fails with this seed.
-    pub fn solution_us(&self, session: &Session) -> Option<u64> {
-        self.player.solution_us(session)
+    /// Returns to the start of the current goal without replaying the step. The attempt is kept as a branch.
+    ///
+    /// # Errors
+    /// Returns [`LessonError`] if the run cannot be restored.
+    pub fn retry(&mut self, session: &mut Session) -> Result<(), LessonError> {
+        self.player.restore(session)?;
+        session.discard_future();
+        (self.is_solution_shown, self.goal_status, self.last_checked) = (false, None, (0, 0));
+        Ok(())
+    }
+
+    /// Returns whether the reader has reached the current goal unaided, and no other goal is open.
+    pub fn has_solved_last_goal(&self) -> bool {
+        let is_goal = |task: &LessonTask| matches!(task, LessonTask::Goal(_));
+        self.player.goal().is_some() && !self.open_tasks.iter().any(is_goal)
     }
 
     /// Returns whether the goal was reached by showing the solution.

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::strings;
 use crate::view::icon::Icon;
+use crate::view::panels::exercise::ExerciseRules;
 
 /// The preset clock offset.
 const SKEW_US: i64 = 500_000;
@@ -61,8 +62,13 @@ impl ContextAction {
     }
 }
 
-/// Returns the actions available for a node at the cursor.
-pub fn node_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAction> {
+/// Returns the actions available for a node at the cursor. In an exercise, these are the moves that it allows.
+pub fn node_actions(
+    session: &Session,
+    id: NodeId,
+    rules: Option<&ExerciseRules>,
+    lang: Lang,
+) -> Vec<ContextAction> {
     let Some(node) = session.world().node(id) else { return Vec::new() };
     let mut actions = lifecycle_actions(node, lang);
     actions.extend(partition_actions(session, id, lang));
@@ -70,6 +76,36 @@ pub fn node_actions(session: &Session, id: NodeId, lang: Lang) -> Vec<ContextAct
     actions.extend(disk_actions(node, lang));
     actions.extend(processor_actions(node, lang));
     actions.extend(clock_actions(node, lang));
+    if let Some(ExerciseRules(exercise)) = rules {
+        for group in exercise.groups() {
+            for button in group.buttons.iter().filter(|button| button.node == Some(id)) {
+                let (label, name) = (exercise.label(group, lang), button.name(session, lang));
+                let label = if name.is_empty() || name == session.node_name(id, lang) {
+                    label
+                } else {
+                    strings::OFFER_WITH_NAME.fill(lang, &[("label", &label), ("name", &name)])
+                };
+                if actions.iter().all(|item| item.action != button.action) {
+                    actions.push(ContextAction::new(Icon::Play, label, button.action.clone()));
+                }
+            }
+        }
+    }
+    restrict(actions, session, rules)
+}
+
+/// Keeps the actions that an exercise permits, if there is one. They are few, so none is left to the full list.
+fn restrict(
+    mut actions: Vec<ContextAction>,
+    session: &Session,
+    rules: Option<&ExerciseRules>,
+) -> Vec<ContextAction> {
+    if let Some(ExerciseRules(exercise)) = rules {
+        actions.retain(|item| exercise.permits(&item.action, session));
+        for item in &mut actions {
+            item.is_advanced = false;
+        }
+    }
     actions
 }
 
@@ -237,15 +273,20 @@ fn clock_actions(node: &Node, lang: Lang) -> Vec<ContextAction> {
     ]
 }
 
-/// Returns the actions available for an in-flight message.
-pub fn message_actions(flight: &InFlightMessage, lang: Lang) -> Vec<ContextAction> {
+/// Returns the actions available for an in-flight message. In an exercise, these are the moves that it allows.
+pub fn message_actions(
+    session: &Session,
+    flight: &InFlightMessage,
+    rules: Option<&ExerciseRules>,
+    lang: Lang,
+) -> Vec<ContextAction> {
     let name = flight.message_id();
     let hold = if flight.held {
         ContextAction::new(Icon::Play, strings::RELEASE.get(lang), Action::Release(name))
     } else {
         ContextAction::new(Icon::Hold, strings::HOLD.get(lang), Action::Hold(name))
     };
-    vec![
+    let actions = vec![
         ContextAction::new(Icon::Drop, strings::DROP.get(lang), Action::Drop(name))
             .with_shortcut("D")
             .fault(),
@@ -257,7 +298,8 @@ pub fn message_actions(flight: &InFlightMessage, lang: Lang) -> Vec<ContextActio
             strings::DELAY.get(lang),
             Action::Delay { message: name, by_us: DELAY_US },
         ),
-    ]
+    ];
+    restrict(actions, session, rules)
 }
 
 /// Turns an identifier such as `election_timeout` into `election timeout`.
@@ -284,10 +326,15 @@ mod tests {
             let session = faultscope_labs::open(lab.preview_spec).unwrap();
             for lang in Lang::ALL {
                 for node in session.world().nodes() {
-                    assert!(!node_actions(&session, node.id, lang).is_empty(), "{} {}", lab.id, node.id);
+                    assert!(
+                        !node_actions(&session, node.id, None, lang).is_empty(),
+                        "{} {}",
+                        lab.id,
+                        node.id
+                    );
                 }
                 for flight in session.world().messages_in_flight() {
-                    assert_eq!(message_actions(flight, lang).len(), 5);
+                    assert_eq!(message_actions(&session, flight, None, lang).len(), 5);
                 }
             }
         }

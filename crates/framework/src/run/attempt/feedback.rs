@@ -1,7 +1,7 @@
 //! Puts an attempt into words: where the goal stands, what the learner did, what followed and why it failed.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, Payload, ScheduledAction, StepKind};
+use faultscope_sim::{Action, Payload, ScheduledAction, Step, StepKind};
 
 use super::forecast::Outcome;
 use super::{Attempt, AttemptState};
@@ -161,9 +161,10 @@ fn explain_miss(exercise: &Exercise, session: &Session, lang: Lang) -> Option<St
 }
 
 /// Returns the lesson's `progress` clause, or else compares a node's field with what the goal requires of it.
+/// Returns nothing if a node has lost a field that the clause reads.
 fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> String {
     if let Some(progress) = &exercise.goal.progress {
-        return exercise.player.fill(progress, lang, session, &[]);
+        return exercise.fill_completely(progress, session, lang).unwrap_or_default();
     }
     let Some([field, requirement]) = exercise.unmet_field(session).filter(|_| !exercise.hides_diagram) else {
         return String::new();
@@ -172,8 +173,7 @@ fn describe_progress(exercise: &Exercise, session: &Session, lang: Lang) -> Stri
     let (node, value, path) = (format!("{{{node}}}"), format!("{{{field}}}"), path.replace('_', " "));
     let values = [("node", &*node), ("field", &path), ("value", &value), ("requirement", &requirement)];
     let text = LocalizedString::from_fn(&|lang| strings::UNMET_FIELD.fill(lang, &values));
-    // A field that the node lacks at the moment leaves its placeholder unfilled.
-    Some(exercise.player.fill(&text, lang, session, &[])).filter(|it| !it.contains('{')).unwrap_or_default()
+    exercise.fill_completely(&text, session, lang).unwrap_or_default()
 }
 
 fn describe_moves(exercise: &Exercise, moves: &[ScheduledAction], session: &Session, lang: Lang) -> String {
@@ -253,16 +253,15 @@ fn main_effects(exercise: &Exercise, session: &Session) -> Vec<Effect> {
     let start = run.steps_until(first_us.saturating_sub(1)).max(exercise.start.step);
     let mut before: Vec<(NodeId, &str)> = Vec::new();
     run.replay(start.saturating_sub(ROUTINE_STEPS), start, |_, step| {
-        let replies = step.body.iter().filter(|_| step.kind == StepKind::Reply);
+        let replies = step.body.iter().filter(|_| is_result(step));
         before.extend(step.notes.iter().chain(replies).filter_map(|body| Some((step.node?, body.name()))));
     });
     let mut effects: [Vec<Effect>; 2] = Default::default();
     run.replay(start.max(session.step().saturating_sub(MAX_EFFECT_STEPS)) + 1, session.step(), |_, step| {
         let Some(node) = step.node else { return };
-        let is_major = step.number == session.step()
-            || step.kind == StepKind::Reply
-            || step.notes.iter().any(Payload::is_decision);
-        let replies = step.body.iter().filter(|_| step.kind == StepKind::Reply).map(|body| (body, true));
+        let is_major =
+            step.number == session.step() || is_result(step) || step.notes.iter().any(Payload::is_decision);
+        let replies = step.body.iter().filter(|_| is_result(step)).map(|body| (body, true));
         for (body, is_reply) in step.notes.iter().map(|note| (note, false)).chain(replies) {
             let effects = &mut effects[usize::from(is_major)];
             if before.iter().filter(|seen| **seen == (node, body.name())).count() < ROUTINE_COUNT
@@ -275,4 +274,9 @@ fn main_effects(exercise: &Exercise, session: &Session) -> Vec<Effect> {
     });
     let [minor, major] = effects;
     if major.is_empty() { minor } else { major }
+}
+
+/// Returns whether a step is the reply to a command that took time. An immediate one mostly just acknowledges it.
+fn is_result(step: &Step) -> bool {
+    step.kind == StepKind::Reply && step.called_us != Some(step.at_us)
 }

@@ -140,7 +140,7 @@ impl Forecast {
                     cues.observe(session, state, step);
                 }
                 if let Some((node, name)) = step.node.zip(step.timer)
-                    && !(step.sent.is_empty() && step.notes.is_empty())
+                    && (step.writes > 0 || !step.sent.is_empty() || !step.notes.is_empty())
                     && self.timers.iter().filter(|timer| timer.name == name).count() < MAX_NAMED_EXPIRIES
                 {
                     self.timers.push(Expiry { step: step.number, node, name });

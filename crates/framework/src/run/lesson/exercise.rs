@@ -7,6 +7,7 @@ use super::goal_parser::{MOVED, targets};
 use super::is_free_action;
 use super::model::{Directive, DirectiveKind, Goal, Miss, Offer};
 use super::parser::parse_predicate;
+use super::placeholders::{self, Placeholder};
 use super::player::{Player, execute_directive};
 use crate::lab::i18n::{Lang, LocalizedString, describe_action};
 use crate::run::predicate::Predicate;
@@ -31,6 +32,11 @@ const DIAGRAM_VERBS: [&str; 15] = [
     "duplicate",
 ];
 
+/// The number of steps in which routine traffic is recognised.
+const ROUTINE_STEPS: u64 = 600;
+/// The number of times that one link must carry a message type for it to be routine.
+const ROUTINE_ROUNDS: usize = 4;
+
 /// The maximum number of buttons that are derived from one action of a solution.
 const MAX_DERIVED_BUTTONS: usize = 12;
 
@@ -43,6 +49,8 @@ pub struct Exercise {
     pub(crate) solution: Solution,
     /// Whether the learner sees only the on-call console at first.
     pub(crate) hides_diagram: bool,
+    /// The message types that keep being sent if the learner does nothing.
+    pub(crate) routine_types: Vec<&'static str>,
     /// The number of actions in the lesson's own run.
     lesson_actions: usize,
     groups: Vec<ButtonGroup>,
@@ -105,6 +113,7 @@ impl Exercise {
             start: session.cursor_position(),
             lesson_actions: session.run().actions().len(),
             hides_diagram: player.step()?.hides_diagram,
+            routine_types: routine_types(&session),
             solution: Solution::play(&goal, player, &mut session),
             goal,
             condition,
@@ -126,6 +135,11 @@ impl Exercise {
     /// Returns the virtual time by which the goal must be reached, in microseconds.
     pub const fn deadline_us(&self) -> u64 {
         self.start.now_us.saturating_add(self.goal.within_us)
+    }
+
+    /// Returns whether the learner may have to let time pass between moves, or before the first.
+    pub fn involves_waiting(&self) -> bool {
+        self.hides_diagram || !matches!(&self.solution.moves[..], [only] if !only.is_delayed)
     }
 
     /// Returns the groups of buttons, whether or not they can be used now.
@@ -204,6 +218,20 @@ impl Exercise {
         repairs
     }
 
+    /// Fills a text from the state at the cursor, unless one of its placeholders has no value there.
+    pub(crate) fn fill_completely(
+        &self,
+        text: &LocalizedString,
+        session: &Session,
+        lang: Lang,
+    ) -> Option<String> {
+        let is_complete = placeholders::keys(text.get(lang)).all(|key| {
+            let placeholder = Placeholder::evaluate(key, session, self.player.bindings(), lang);
+            !matches!(placeholder, Placeholder::Lost | Placeholder::Unknown)
+        });
+        is_complete.then(|| self.player.fill(text, lang, session, &[]))
+    }
+
     /// Returns the first `miss` that applies at the cursor. `moved` binds the node of the last move, if it has one.
     pub(crate) fn applicable_miss(&self, session: &Session, moved: &[(String, NodeId)]) -> Option<&Miss> {
         let bindings = [self.player.bindings(), moved].concat();
@@ -225,6 +253,24 @@ impl Exercise {
             })
         })
     }
+}
+
+/// Returns the message types that some link carries again and again after the cursor.
+fn routine_types(session: &Session) -> Vec<&'static str> {
+    let (mut run, mut sent, mut types) = (session.run().fork(session.step()), Vec::new(), Vec::new());
+    run.play_with_observer(u64::MAX, ROUTINE_STEPS, |_, step| {
+        for message in &step.sent {
+            let (name, link) = (message.body.name(), [message.from, message.to]);
+            if !types.contains(&name) {
+                sent.push((name, link, step.at_us));
+                // Messages that leave together, such as the parts of a transfer, are one round.
+                sent.dedup();
+                let rounds = sent.iter().filter(|other| (other.0, other.1) == (name, link)).count();
+                types.extend((rounds >= ROUTINE_ROUNDS).then_some(name));
+            }
+        }
+    });
+    types
 }
 
 /// Returns whether the predicate with this source holds at the cursor.

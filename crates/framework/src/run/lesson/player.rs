@@ -369,17 +369,6 @@ impl Player {
         Ok(Some(rewind_for_transition(session, from, &waypoints, Pace::Slow)))
     }
 
-    /// Returns the duration of the stored solution in microseconds, or `None` if there is no goal or the solution
-    /// fails.
-    pub(crate) fn solution_us(&self, session: &Session) -> Option<u64> {
-        let goal = self.goal()?;
-        let mut solved = session.fork();
-        self.restore(&mut solved).ok()?;
-        let from_us = solved.now_us();
-        self.play_solution(goal, &mut solved).ok()?;
-        Some(solved.now_us().saturating_sub(from_us))
-    }
-
     /// Returns a copy of the session in which the current goal's solution, if there is a goal, has reached it.
     ///
     /// # Errors

@@ -144,6 +144,16 @@ impl CursorTransition {
         self
     }
 
+    /// Speeds the transition up evenly, if necessary, so that it takes at most `max_us` of real time.
+    #[must_use]
+    pub(crate) fn within(mut self, max_us: u64) -> Self {
+        let total_us = self.real_us().max(max_us);
+        for segment in &mut self.segments {
+            segment.real_us = scale(segment.real_us, max_us, total_us);
+        }
+        self
+    }
+
     /// Jumps on to a later position once the movement has finished.
     #[must_use]
     pub(crate) const fn ending_at(mut self, end: CursorPosition) -> Self {

@@ -1,0 +1,210 @@
+//! Exercises: admits only the moves that one allows, and plays each to the next stop of the attempt.
+
+use std::rc::Rc;
+
+use faultscope_framework::run::attempt::{Attempt, AttemptState};
+use faultscope_framework::run::lesson::Exercise;
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
+use faultscope_sim::Action;
+
+use super::Controller;
+use crate::intent::{Intent, LessonIntent, Overlay, Selection, Tool};
+use crate::lesson::LessonState;
+use crate::strings;
+use crate::view::panels::exercise::{ExerciseRules, ExerciseView};
+
+/// The attempt at the exercise of a lesson step.
+pub(super) struct CurrentExercise {
+    /// The zero-based index of the step.
+    step: usize,
+    attempt: Attempt,
+    /// Whether playback starts as soon as the attempt has found its next stop.
+    will_play: bool,
+}
+
+impl Controller {
+    /// Returns the lesson and its attempt, once the step that has the exercise has been played.
+    fn attempt(&self) -> Option<(&LessonProgress, &CurrentExercise)> {
+        let lesson = self.lesson.state.active().filter(|lesson| !lesson.is_in_transition())?;
+        Some((lesson, self.lesson.exercise.as_ref().filter(|current| current.step == lesson.position())?))
+    }
+
+    /// Returns the state of the current exercise, if there is one.
+    pub fn attempt_state(&self) -> Option<AttemptState> {
+        let (_, current) = self.attempt()?;
+        Some(current.attempt.state(&self.run.read(), current.will_play || self.player.playback.is_moving()))
+    }
+
+    /// Returns everything that the page shows of the current exercise, if there is one.
+    pub fn exercise_view(&self) -> Option<ExerciseView> {
+        let ((lesson, current), state) = (self.attempt()?, self.attempt_state()?);
+        Some(ExerciseView::new(lesson, &current.attempt, state, &self.run.read(), self.environment.lang))
+    }
+
+    /// Returns the exercise that restricts the user's actions. Once its goal is reached, it no longer does.
+    pub fn exercise_rules(&self) -> Option<ExerciseRules> {
+        self.open_exercise().cloned().map(ExerciseRules)
+    }
+
+    fn open_exercise(&self) -> Option<&Rc<Exercise>> {
+        let (_, current) = self.attempt().filter(|(lesson, _)| lesson.has_open_goal())?;
+        Some(current.attempt.exercise())
+    }
+
+    /// Re-evaluates the lesson and its exercise after the run changed, and records a lesson that has been solved.
+    pub(super) fn sync_lesson(&mut self) {
+        let is_solved =
+            |state: &LessonState| state.active().is_some_and(LessonProgress::has_solved_last_goal);
+        let was_solved = is_solved(&self.lesson.state);
+        self.lesson.state.sync(&self.run.handle);
+        if !was_solved && is_solved(&self.lesson.state) {
+            self.record_completion();
+        }
+        let (lesson, session) = (self.lesson.state.active(), self.run.read());
+        self.lesson.exercise.take_if(|current| lesson.is_none_or(|lesson| lesson.position() != current.step));
+        let Some(lesson) = lesson.filter(|lesson| !lesson.is_in_transition() && !session.is_loading()) else {
+            return;
+        };
+        if self.lesson.exercise.is_none() {
+            self.lesson.exercise = lesson.exercise(&session).map(|exercise| CurrentExercise {
+                step: lesson.position(),
+                attempt: Attempt::new(Rc::new(exercise)),
+                will_play: false,
+            });
+        }
+        if let Some(current) = &mut self.lesson.exercise {
+            current.attempt.follow(lesson, &session);
+            current.will_play &= current.attempt.is_planning();
+        }
+    }
+
+    /// Returns whether the open exercise, if any, rules out an intent. A notice then says so.
+    pub(super) fn refuses(&mut self, intent: &Intent) -> bool {
+        let Some(exercise) = self.open_exercise() else { return false };
+        let session = self.run.read();
+        let is_allowed = match intent {
+            Intent::Tool(Some(tool)) => exercise.can_afford(tool_verb(*tool), &session),
+            Intent::Overlay(Some(Overlay::Faults)) | Intent::RandomFaults(_) => false,
+            _ => true,
+        };
+        drop(session);
+        self.report_unless(is_allowed)
+    }
+
+    /// Returns whether the open exercise, if any, rules out one of the actions. A notice then says so.
+    pub(super) fn refuses_actions(&mut self, actions: &[Action]) -> bool {
+        let Some(exercise) = self.open_exercise() else { return false };
+        let is_allowed = self.attempt_state() != Some(AttemptState::SolutionShown)
+            && matches!(actions, [action] if exercise.permits(action, &self.run.read()));
+        self.report_unless(is_allowed)
+    }
+
+    fn report_unless(&mut self, is_allowed: bool) -> bool {
+        if !is_allowed {
+            self.notice = Some(strings::MOVE_NOT_ALLOWED.get(self.environment.lang).to_owned().into());
+        }
+        !is_allowed
+    }
+
+    /// Closes the action menu and plays the effects after the user acts in an exercise.
+    pub(super) fn on_exercise_action(&mut self) {
+        if self.open_exercise().is_none() {
+            return;
+        }
+        self.selection.shows_popover = false;
+        self.layout.overlay.take_if(|overlay| *overlay == Overlay::Actions);
+        self.player.stop();
+        self.sync_lesson();
+        self.play_to_next_stop();
+    }
+
+    /// Lets time pass in an exercise. Returns whether one was waiting for the user.
+    pub(super) fn let_time_pass(&mut self) -> bool {
+        let can_wait = self.attempt_state().is_some_and(AttemptState::can_wait);
+        if let Some(current) = self.lesson.exercise.as_mut().filter(|_| can_wait) {
+            self.run.edit(|session| current.attempt.wait(session));
+            (self.notice, self.selection.shows_popover) = (None, false);
+            self.play_to_next_stop();
+        }
+        can_wait
+    }
+
+    fn play_to_next_stop(&mut self) {
+        let is_open = self.attempt_state().is_some_and(AttemptState::can_wait);
+        if let Some(current) = self.lesson.exercise.as_mut().filter(|_| is_open) {
+            current.will_play = true;
+            self.plan_attempt();
+        }
+    }
+
+    /// Returns whether the attempt needs further frames to find its next stop.
+    pub(super) fn is_planning(&self) -> bool {
+        self.attempt().is_some_and(|(_, current)| current.attempt.is_planning())
+    }
+
+    /// Does one frame's share of the search for the next stop, and starts playback if that completes it.
+    pub(super) fn plan_attempt(&mut self) {
+        let Some((lesson, current)) = self.lesson.state.active().zip(self.lesson.exercise.as_mut()) else {
+            return;
+        };
+        current.attempt.plan(&self.run.read(), MAX_STEPS_PER_FRAME);
+        if !current.attempt.is_planning() && std::mem::take(&mut current.will_play) {
+            let transition = self.run.handle.write(|session| current.attempt.transition(lesson, session));
+            self.play_animation(transition);
+        }
+    }
+
+    /// Returns whether the effects of the learner's own move are playing, or are about to.
+    pub(super) fn is_playing_effects(&self) -> bool {
+        matches!(self.attempt_state(), Some(AttemptState::Playing | AttemptState::Waiting(..)))
+    }
+
+    /// Stops the effects of a move where they are. Skipping them could pass a moment at which to act.
+    pub(super) fn pause_effects(&mut self) {
+        self.lesson.exercise.iter_mut().for_each(|current| current.will_play = false);
+        self.pause();
+        self.run.is_edited = true;
+    }
+
+    /// Pauses the effects of a move if the intent calls for it. Returns whether that is all that the intent does.
+    pub(super) fn interrupt_effects(&mut self, intent: &Intent) -> bool {
+        match intent {
+            Intent::Lesson(LessonIntent::Skip) => _ = self.skip_animation(),
+            Intent::Select(Selection::Nothing)
+            | Intent::Overlay(None)
+            | Intent::Tool(None)
+            | Intent::Tab(_) => {}
+            _ => self.pause_effects(),
+        }
+        matches!(intent, Intent::TogglePlay | Intent::Pause)
+    }
+
+    /// Returns to the start of the exercise, with the full budget.
+    pub(super) fn retry_exercise(&mut self) {
+        let Some((lesson, current)) = self.lesson.state.lesson_mut().zip(self.lesson.exercise.as_mut())
+        else {
+            return;
+        };
+        current.attempt.restart();
+        if let Err(error) = self.run.edit(|session| lesson.retry(session)) {
+            self.lesson.state = LessonState::Failed(error.message(self.environment.lang));
+        }
+        (self.selection.tool, self.selection.shows_popover) = (None, false);
+        self.on_cursor_moved(None);
+        self.highlight_step_nodes();
+    }
+
+    pub(super) fn show_hint(&mut self) {
+        self.lesson.exercise.iter_mut().for_each(|current| current.attempt.show_hint());
+    }
+}
+
+const fn tool_verb(tool: Tool) -> &'static str {
+    match tool {
+        Tool::Cut => "cut",
+        Tool::Crash => "crash",
+        Tool::Pause => "pause",
+        Tool::Drop => "drop",
+    }
+}

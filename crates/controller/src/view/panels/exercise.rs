@@ -1,0 +1,198 @@
+//! The content of the exercise panel, and of the row of moves below the diagram.
+
+use std::rc::Rc;
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::run::attempt::{Attempt, AttemptState, Report};
+use faultscope_framework::run::lesson::{ButtonGroup, Exercise};
+use faultscope_framework::run::lesson_progress::LessonProgress;
+use faultscope_framework::run::session::Session;
+use faultscope_sim::{Action, ActiveFault};
+
+use crate::intent::{Intent, LessonIntent, Tool};
+use crate::strings::{self, verb_label};
+
+/// The exercise that decides which actions the menus contain. It is compared by identity.
+#[derive(Clone)]
+pub struct ExerciseRules(pub Rc<Exercise>);
+
+impl PartialEq for ExerciseRules {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Everything that the page shows of an exercise.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExerciseView {
+    /// The state of the attempt.
+    pub state: AttemptState,
+    /// The statement about it.
+    pub report: Report,
+    /// The remaining budget and time, each as a label and an amount. Empty once the attempt is decided.
+    pub budget: Vec<(String, String)>,
+    /// The hints shown so far.
+    pub hints: Vec<String>,
+    /// The number of hints that the goal has.
+    pub hint_count: usize,
+    /// Whether there is an attempt to discard.
+    pub can_retry: bool,
+    /// Whether the diagram is hidden and can be revealed.
+    pub can_reveal_diagram: bool,
+    /// The buttons below the diagram.
+    pub groups: Vec<MoveGroup>,
+    /// How to make the moves that have no button, or that none is left. May be empty.
+    pub instruction: &'static str,
+}
+
+/// Buttons below the diagram that belong together.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MoveGroup {
+    /// The label, which is empty if the buttons name themselves.
+    pub label: String,
+    /// The buttons, in order.
+    pub buttons: Vec<MoveButton>,
+}
+
+/// A button below the diagram.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MoveButton {
+    /// The button's text.
+    pub name: String,
+    /// What the button does.
+    pub intent: Intent,
+    /// Whether it can be used now.
+    pub is_enabled: bool,
+    /// Whether its move is part of the attempt.
+    pub is_chosen: bool,
+}
+
+impl ExerciseView {
+    pub(crate) fn new(
+        lesson: &LessonProgress,
+        attempt: &Attempt,
+        state: AttemptState,
+        session: &Session,
+        lang: Lang,
+    ) -> Self {
+        let exercise = attempt.exercise();
+        let is_open = !matches!(state, AttemptState::Solved | AttemptState::SolutionShown);
+        let mut budget = Vec::new();
+        if let Some((_, status)) = lesson.goal().filter(|_| is_open && state != AttemptState::Missed) {
+            let usage = status.usage.iter();
+            budget.extend(
+                usage.map(|(verb, used, allowed)| (verb_label(verb, lang), format!("{used} / {allowed}"))),
+            );
+            let left_us = exercise.deadline_us().saturating_sub(session.now_us());
+            budget
+                .push((strings::TIME_LEFT.get(lang).to_owned(), format_seconds(left_us - left_us % 100_000)));
+        }
+        let moves = Moves { exercise, session, is_open, lang };
+        let mut groups: Vec<MoveGroup> = exercise.groups().iter().map(|group| moves.offered(group)).collect();
+        groups.push(MoveGroup {
+            label: String::new(),
+            buttons: moves.tools(state, lesson.is_diagram_hidden()),
+        });
+        groups.retain(|group| !group.buttons.is_empty());
+        Self {
+            state,
+            report: attempt.report(state, session, lang),
+            budget,
+            hints: attempt.hints(lang),
+            hint_count: exercise.goal().hints.len(),
+            can_retry: !matches!(state, AttemptState::Ready | AttemptState::Solved),
+            can_reveal_diagram: lesson.is_diagram_hidden(),
+            groups,
+            instruction: moves
+                .instruction(state, lesson.is_diagram_hidden())
+                .map_or("", |text| text.get(lang)),
+        }
+    }
+}
+
+/// The context in which the buttons are built.
+struct Moves<'a> {
+    exercise: &'a Exercise,
+    session: &'a Session,
+    /// Whether the learner may move at all.
+    is_open: bool,
+    lang: Lang,
+}
+
+impl Moves<'_> {
+    fn button(&self, name: String, action: &Action) -> MoveButton {
+        MoveButton {
+            name,
+            intent: Intent::Act(action.clone()),
+            is_enabled: self.is_open && self.exercise.permits(action, self.session),
+            is_chosen: self.exercise.moves(self.session).iter().any(|made| made.action == *action),
+        }
+    }
+
+    fn offered(&self, group: &ButtonGroup) -> MoveGroup {
+        let label = self.exercise.label(group, self.lang);
+        if let [only] = &group.buttons[..] {
+            return MoveGroup { label: String::new(), buttons: vec![self.button(label, &only.action)] };
+        }
+        let buttons =
+            group.buttons.iter().map(|it| self.button(it.name(self.session, self.lang), &it.action));
+        MoveGroup { label, buttons: buttons.collect() }
+    }
+
+    fn is_offered(&self, verb: &str) -> bool {
+        self.exercise.groups().iter().flat_map(|group| &group.buttons).any(|it| it.action.verb() == verb)
+    }
+
+    /// Returns the buttons for drawing a partition, healing the network and letting time pass, where they apply.
+    fn tools(&self, state: AttemptState, is_diagram_hidden: bool) -> Vec<MoveButton> {
+        let tool = |name: LocalizedText, intent, is_enabled| MoveButton {
+            name: name.get(self.lang).to_owned(),
+            intent,
+            is_enabled,
+            is_chosen: false,
+        };
+        let mut tools = Vec::new();
+        if self.exercise.goal().allows("cut") && !is_diagram_hidden {
+            let is_enabled = self.is_open && self.exercise.can_afford("cut", self.session);
+            tools.push(tool(strings::DRAW_PARTITION, Intent::Tool(Some(Tool::Cut)), is_enabled));
+        }
+        if !self.session.world().partitions().is_empty() && !is_diagram_hidden && !self.is_offered("heal") {
+            let is_enabled = self.is_open && self.exercise.permits(&Action::Heal, self.session);
+            tools.push(tool(strings::HEAL, Intent::Act(Action::Heal), is_enabled));
+        }
+        if self.exercise.involves_waiting() || (state.can_wait() && state != AttemptState::Ready) {
+            tools.push(tool(strings::LET_TIME_PASS, Intent::Lesson(LessonIntent::Wait), state.can_wait()));
+        }
+        tools
+    }
+
+    fn instruction(&self, state: AttemptState, is_diagram_hidden: bool) -> Option<LocalizedText> {
+        if state == AttemptState::Missed {
+            return Some(strings::NO_MOVES_LEFT);
+        }
+        if !self.is_open || is_diagram_hidden {
+            return None;
+        }
+        let repairs = self.session.world().active_faults().into_iter().filter_map(|fault| match fault {
+            ActiveFault::Down(_) => Some("restart"),
+            ActiveFault::Paused(_) => Some("resume"),
+            ActiveFault::Held(_) => Some("release"),
+            _ => None,
+        });
+        let repairs: Vec<&str> = repairs.collect();
+        let verbs = self.exercise.goal().allowed.iter().map(|(verb, _)| verb.as_str()).chain(repairs);
+        let mut verbs =
+            verbs.filter(|verb| self.exercise.can_afford(verb, self.session) && !self.is_offered(verb));
+        verbs.find_map(|verb| match verb {
+            "crash" => Some(strings::CRASH_INSTRUCTION),
+            "restart" => Some(strings::RESTART_INSTRUCTION),
+            "pause" => Some(strings::PAUSE_INSTRUCTION),
+            "resume" => Some(strings::RESUME_INSTRUCTION),
+            "cut" => Some(strings::CUT_INSTRUCTION),
+            "drop" | "duplicate" | "hold" | "release" | "deliver" => Some(strings::MESSAGE_INSTRUCTION),
+            "oneway" | "wipe" | "fire" | "finish" => Some(strings::NODE_INSTRUCTION),
+            _ => None,
+        })
+    }
+}

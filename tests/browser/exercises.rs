@@ -1,0 +1,46 @@
+//! The exercise panel and the row of moves. The controller's tests cover the feedback of every exercise.
+
+use faultscope_framework::run::lesson::Lesson;
+
+use super::harness::{Page, View, checks};
+use super::lab_page::{text_content, wait_for_lesson_text};
+
+checks![Once(wrong_move_gets_a_verdict_and_another_try)];
+
+/// An expression that lists the verdict and the buttons, if they are off screen or covered.
+const OBSCURED_JS: &str = "[...document.querySelectorAll('.move-bar .btn, .goal-status .headline, .btn.retry')].filter(it => {
+    const { left, top, width, height } = it.getBoundingClientRect();
+    return [top + 2, top + height - 2].some(y => !it.contains(document.elementFromPoint(left + width / 2, y)));
+}).map(it => it.textContent).join()";
+
+fn press_move(page: &mut Page, name: &str) {
+    page.eval(&format!(
+        "[...document.querySelectorAll('.move-bar .btn')].find(it => it.textContent === '{name}').click()"
+    ));
+}
+
+fn wrong_move_gets_a_verdict_and_another_try() {
+    let source = faultscope_labs::lab("ring").unwrap().lesson("hash-ring").unwrap();
+    let lesson = Lesson::parse(source.text).unwrap();
+    let link = format!("{};pstory_{}_{}", lesson.run, lesson.id, lesson.steps.len());
+    for view in [View::DESKTOP, View::PHONE, View { width: 844, height: 390, ..View::PHONE }] {
+        let mut page = Page::open_run(&link, View { reduced_motion: true, ..view });
+        wait_for_lesson_text(&mut page);
+        page.wait_for(
+            "document.querySelector('.goal-status.ready') && document.querySelector('.move-bar .btn')",
+        );
+        assert_eq!(page.eval("document.querySelectorAll('.commands, .faults, .direct-controls').length"), 0);
+        press_move(&mut page, "cache-4");
+        page.fast_forward_until(
+            "document.querySelector('.goal-status.bad') && document.querySelector('.hint-card')",
+        );
+        assert!(text_content(&mut page, ".goal-status[role=status]").contains("cache-3"));
+        page.settle();
+        assert_eq!(page.eval(OBSCURED_JS), "", "{view:?}");
+        page.click(".btn.retry");
+        page.wait_for("document.activeElement.matches('.goal-status.ready')");
+        press_move(&mut page, "cache-2");
+        page.fast_forward_until("document.querySelector('.goal-status.ok')");
+        page.finish();
+    }
+}
