@@ -33,7 +33,8 @@ fn play(transition: &CursorTransition, session: &mut Session, mut observe: impl 
 
 #[test]
 fn long_repetition_is_shown_three_times_and_then_counted() {
-    let mut session = open_session();
+    // Players hold the ball for long enough that one throw shares no time with the next.
+    let mut session = open("ball:again;r1;s7;latency_us=10000-15000;hold_us=60000").unwrap();
     let transition = plan_until(&mut session, 5_000_000, Pace::Normal);
     let (mut shown_us, mut label, mut previous) = ([0; 4], None, session.cursor_position());
     play(&transition, &mut session, |session, elapsed_us| {
