@@ -30,6 +30,8 @@ fn wrong_move_gets_a_verdict_and_another_try() {
             "document.querySelector('.goal-status.ready') && document.querySelector('.move-bar .btn')",
         );
         assert_eq!(page.eval("document.querySelectorAll('.commands, .faults, .direct-controls').length"), 0);
+        // Adding the row of moves must not replace the canvas, which would then never be painted.
+        page.wait_for("(it => it.width >= it.clientWidth)(document.querySelector('.diagram-canvas'))");
         press_move(&mut page, "cache-4");
         page.fast_forward_until(
             "document.querySelector('.goal-status.bad') && document.querySelector('.hint-card')",

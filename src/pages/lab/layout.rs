@@ -148,7 +148,7 @@ impl LabPage {
                     }
                     { accessible_list(&panel) }
                 }
-                { exercise.map(|view| move_bar(&view, tool, lang, on_intent)) }
+                if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
             </section>
         }
     }

@@ -45,7 +45,9 @@ impl Attempt {
     /// Returns the statement for `state`, which [`Attempt::state`] returned for this session.
     pub fn report(&self, state: AttemptState, session: &Session, lang: Lang) -> Report {
         let (exercise, none) = (&*self.exercise, Feedback::default());
-        let feedback = self.feedback.as_ref().unwrap_or(&none);
+        // Playback dwells on its stop for a moment, during which the feedback is already known.
+        let is_playing = matches!(state, AttemptState::Playing | AttemptState::Waiting(..));
+        let feedback = self.feedback.as_ref().filter(|_| !is_playing).unwrap_or(&none);
         let text = |text: LocalizedText| text.get(lang).to_owned();
         let [mut summary, mut reason] =
             [&feedback.summary, &feedback.reason].map(|it| it.get(lang).to_owned());
