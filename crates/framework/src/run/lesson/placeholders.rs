@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn placeholders_describe_the_end_of_the_step() {
-        let step = "  do crash.n2\n  until any.status = down as X\n  until time >= 40ms\n  \
+        let step = "  until time >= 1ms\n  do crash.n2\n  until any.status = down as X\n  until time >= 40ms\n  \
                     text: {X} is {X.status} at {time}; {count status = up} are up. {a, b} {x.y} {";
         assert_eq!(narrate(step).unwrap(), "Ann is down at 40\u{a0}ms; 2 are up. {a, b} {x.y} {");
     }
