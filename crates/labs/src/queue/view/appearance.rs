@@ -26,16 +26,17 @@ pub(super) fn controller_appearance(controller: &Controller, lang: Lang) -> Node
     }
 }
 
-/// Describes the state of the first unfinished transaction.
-pub(super) fn describe_transaction(controller: &Controller, lang: Lang) -> String {
+/// Describes the state of the first unfinished transaction, and names its producer if there are several.
+pub(super) fn describe_transaction(controller: &Controller, producers: u16, lang: Lang) -> String {
     let description = controller.transactions.iter().find_map(|(client, transaction)| {
-        let template = match transaction.state {
+        let state = match transaction.state {
             TransactionState::Empty => return None,
             TransactionState::Ongoing => strings::IS_OPEN,
             TransactionState::PrepareCommit => strings::COMMITS,
             TransactionState::PrepareAbort => strings::ABORTS,
         };
-        Some(template.fill(lang, &[("client", &client.to_string())]))
+        let state = state.get(lang);
+        Some(if producers > 1 { format!("{client}: {state}") } else { state.to_owned() })
     });
     description.unwrap_or_default()
 }

@@ -159,7 +159,7 @@ fn find_violation(
 
 /// The consumer group's position in a partition.
 struct Position {
-    /// The consumer's id, or a localised label for the group if the partition is unassigned.
+    /// The consumer's id, or a localised label for the group if the partition is unassigned or there is one consumer.
     reader: String,
     /// The next offset to process.
     offset: u64,
@@ -284,7 +284,11 @@ impl LogRow<'_> {
     fn group_position(&self, high_watermark: u64) -> Option<Position> {
         let (reader, offset) =
             query::group_position(self.world, self.view.partition).filter(|_| self.is_leader)?;
-        let reader = reader.map_or_else(|| strings::GROUP.get(self.lang).to_owned(), |id| id.to_string());
+        // The diagram shows no id for a consumer that is the only one.
+        let has_peers = self.world.clients().len() > usize::from(self.params.producers) + 1;
+        let reader = reader
+            .filter(|_| has_peers)
+            .map_or_else(|| strings::GROUP.get(self.lang).to_owned(), |id| id.to_string());
         Some(Position { reader, offset, lag: high_watermark.saturating_sub(offset) })
     }
 

@@ -237,7 +237,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
         return;
     }
     if params.transactions && inside.height >= 16.0 * (count + 1) as f64 {
-        let transaction = appearance::describe_transaction(controller, lang);
+        let transaction = appearance::describe_transaction(controller, params.producers, lang);
         widgets.text(inside.take_bottom(18.0), &transaction, font::CAPTION, ColorToken::Ink);
     }
     if inside.height >= 14.0 + 15.0 * count as f64 {

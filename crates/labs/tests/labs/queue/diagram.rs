@@ -76,6 +76,16 @@ fn committed_record_is_solid_in_every_log() {
 }
 
 #[test]
+fn producer_shows_only_the_acknowledgements_that_it_received() {
+    let spec = "queue:eligible-leader-replicas;r1;s1;sends=0;latency_us=2000-2000;@50000do.c1.send.1.1;\
+        @100000do.c1.send.2.1;@103000crash.c1;@200000restart.c1";
+    let session = session_at(spec, 300_000);
+    assert_shows(&session, NodeId::server(2), "a2");
+    assert_shows(&session, NodeId::client(1), "a1");
+    assert!(!node_labels(&session, NodeId::client(1)).contains(&"a2".to_owned()));
+}
+
+#[test]
 fn work_queue_matches_the_nodes() {
     let spec = "queue:work-queue;r1;s1;work_us=100000;@300000crash.n2;@900000restart.n2";
     visit_forwards_and_backwards(spec, 1_500_000, |session| {

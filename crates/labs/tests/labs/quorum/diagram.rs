@@ -5,7 +5,7 @@ use faultscope_labs::quorum::LAB;
 use faultscope_protocol::quorum::Quorum;
 use faultscope_sim::TypedWorld;
 
-use crate::testing::{assert_shows, counterexample, session_at, visit_forwards_and_backwards};
+use crate::testing::{assert_shows, counterexample, node_labels, session_at, visit_forwards_and_backwards};
 
 #[test]
 fn values_and_versions_match_state() {
@@ -32,6 +32,30 @@ fn violations_are_marked_on_the_client() {
     assert_shows(&session_at(counterexample(&LAB, "weak"), 170_000), c2, "stale: latest is 2");
     assert_shows(&session_at(counterexample(&LAB, "lww"), 2_300_000), c2, "acknowledged, but lost");
     assert_shows(&session_at(counterexample(&LAB, "lww"), 2_500_000), c1, "stale: latest is 2");
+}
+
+#[test]
+fn too_few_responses_are_not_called_a_quorum() {
+    let spec = "quorum:strict;r1;s1;commands=0;@10000do.c1.write.1.7;@100000crash.n2;@100000crash.n3;\
+        @110000do.c2.read.1";
+    let labels = node_labels(&session_at(spec, 600_000), None);
+    assert!(labels.contains(&"Read: 1 of 2".to_owned()), "{labels:?}");
+}
+
+#[test]
+fn new_write_removes_the_previous_outline() {
+    let spec =
+        "quorum:strict;r1;s1;commands=0;latency_us=5000-5000;@10000do.c1.write.1.1;@100000do.c1.write.1.2";
+    let has_outline =
+        |at_us| node_labels(&session_at(spec, at_us), None).iter().any(|label| label.starts_with('W'));
+    assert_eq!([90_000, 115_000, 150_000].map(has_outline), [true, false, true]);
+}
+
+#[test]
+fn replica_with_a_concurrent_version_is_not_called_stale() {
+    let spec =
+        "quorum:siblings;r1;s1;commands=0;@5000cut.n1_n2_c1;@10000do.c1.write.1.2;@10000do.c2.write.1.3";
+    assert_shows(&session_at(spec, 300_000), NodeId::server(1), "diverged");
 }
 
 #[test]

@@ -203,6 +203,16 @@ fn lag_matches_formula() {
 }
 
 #[test]
+fn diagram_counts_lost_writes_and_marks_the_replaced_primary() {
+    let writes = "@301000do.c1.write;".repeat(5);
+    let spec =
+        format!("replication:async;r1;s1;clients=1;operations=0;@300000cut.n1.n2_n3;{writes}@500000crash.n1");
+    let session = session_at(&spec, 1_500_000);
+    assert!(node_labels(&session, None).contains(&"5 acknowledged but lost: …".to_owned()));
+    assert_shows(&session, NodeId::server(1), "Replaced");
+}
+
+#[test]
 fn diagram_shows_each_log_and_its_lag() {
     let spec = "replication:async;r1;s1;clients=1;@300000cut.n1.n3;@900000heal;@1200000crash.n2";
     let mut lags = 0;

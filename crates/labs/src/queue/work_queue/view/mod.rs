@@ -78,7 +78,7 @@ impl LabView for WorkQueueModel {
         let nodes = world.clients().chain(world.servers());
         for (node, rect) in nodes.zip(rects.into_iter().flatten()) {
             if node.id == broker.id {
-                draw_broker(node, history, diagram, rect);
+                draw_broker(node, history, diagram, rect, workers);
                 continue;
             }
             diagram.link(broker.id, node.id);
@@ -176,7 +176,13 @@ fn draw_held_messages(node: Node<'_>, diagram: &mut Diagram<'_>, mut rect: Rect)
     widgets.chips(rect, &chips);
 }
 
-fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram<'_>, mut rect: Rect) {
+fn draw_broker(
+    node: Node<'_>,
+    history: &WorkQueueHistory,
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    workers: usize,
+) {
     let lang = diagram.lang();
     let style = NodeStyle { icon: Some(Icon::Cylinder), ..diagram.node_style(node.id, NodeShape::Box) };
     // Lost and repeated messages go below the box, which stays level with the other nodes if there is room.
@@ -184,7 +190,7 @@ fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram
     let inside = diagram.node(node.id, rect.take_top((rect.height - 46.0).clamp(102.0, 140.0)), &style);
     rect.take_top(4.0);
     let mut widgets = diagram.widgets(node.id);
-    draw_queue(node, &mut widgets, inside, lang);
+    draw_queue(node, &mut widgets, inside, workers, lang);
     let chip = |value: u32, tint, state| Chip::new(value.to_string(), tint).with_state(state);
     let lost: Vec<Chip> =
         history.lost.iter().map(|it| chip(it.value, Tint::Neutral, ChipState::Lost)).collect();
@@ -202,8 +208,9 @@ fn draw_broker(node: Node<'_>, history: &WorkQueueHistory, diagram: &mut Diagram
     }
 }
 
-/// Draws the queue with its front on the right, and below each delivered message the worker that holds it.
-fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, lang: Lang) {
+/// Draws the queue with its front on the right and, if there are several workers, below each delivered message the
+/// one that holds it.
+fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, workers: usize, lang: Lang) {
     let Some(items) = queued_messages(node) else { return };
     let channels = match node.machine() {
         Some(WorkQueueNode::Broker(broker)) => broker.channels.iter().collect(),
@@ -232,7 +239,7 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, l
                 .pending_if(worker.is_some()),
         )
     });
-    for slot in window.indices() {
+    for slot in window.indices().filter(|_| workers > 1) {
         let worker = item_at(slot).and_then(|(position, _)| holder(position));
         if let Some((worker, cell)) = worker.zip(window.cell(holders, slot)) {
             widgets.first_fitting(cell, &[&worker.to_string()], font::CAPTION.middle(), ColorToken::InkSoft);
