@@ -49,7 +49,7 @@ pub(super) fn draw(
     } else {
         let tint = Tint::Epoch(newest_epoch(&operation.records));
         let vote = |server: &NodeId| Vote { label: server.to_string(), state: VoteState::Yes, tint };
-        let mut votes: Vec<Vote> = operation.stored.iter().map(vote).collect();
+        let mut votes: Vec<Vote> = request.responders.iter().map(vote).collect();
         votes.resize(votes.len().max(usize::from(params.replicas)), Vote::default());
         diagram.widgets(id).tally(
             content.centered(content.width, 34.0),
@@ -90,7 +90,7 @@ fn draw_responses(
     rect = rect.centered(rect.width, 42.0).take_left(count as f64 * 76.0);
     let senders = rect.take_bottom(if rect.height >= 29.0 { 14.0 } else { 0.0 });
     let mut widgets = diagram.widgets(id);
-    let mut responses = responses.iter();
+    let mut responses = request.responders.iter().filter_map(|from| Some((from, responses.get(from)?)));
     for index in 0..count {
         let cell = rect.column(index, count, 4.0);
         let Some((from, records)) = responses.next() else {

@@ -16,6 +16,9 @@ pub(super) struct LatestOperation {
     pub(super) operation: Operation,
     /// The acknowledged versions of the key when the operation began.
     pub(super) acknowledged: Records,
+    /// The servers that responded to a read or acknowledged a write, in order of arrival, so that they keep their
+    /// places in the diagram.
+    pub(super) responders: Vec<NodeId>,
     /// Whether the client has stopped collecting responses.
     is_closed: bool,
     pub(super) reply: Option<Reply>,
@@ -83,6 +86,7 @@ impl QuorumHistory {
             let request = LatestOperation {
                 operation: call.clone(),
                 acknowledged,
+                responders: Vec::new(),
                 is_closed: false,
                 reply: None,
                 replied_us: None,
@@ -146,6 +150,10 @@ impl LatestOperation {
             }
             _ => false,
         };
+        let is_read = matches!(operation.command, Command::Read { .. });
+        let is_shown = has_grown && is_read == (operation.phase == Phase::Querying);
+        let responder = step.from.filter(|from| is_shown && !self.responders.contains(from));
+        self.responders.extend(responder);
         match call.filter(|call| call.op == operation.op) {
             Some(call) if call.phase != operation.phase => {
                 (operation.phase, operation.records) = (call.phase, call.records.clone());

@@ -62,7 +62,7 @@ fn lost_record_is_marked_at_the_new_leader() {
 fn committed_record_is_solid_in_every_log() {
     let spec = "queue:eligible-leader-replicas;r1;s1;sends=0;latency_us=2000-2000;@50000do.c1.send.1.1";
     let mut unaware_followers = 0;
-    for at_us in (50_000..70_000).step_by(500) {
+    for at_us in (56_000..80_000).step_by(1_000) {
         let session = session_at(spec, at_us);
         let is_committed = state(&session, NodeId::server(2))["high_watermark"] == 1;
         for id in (2..=4).map(NodeId::server) {

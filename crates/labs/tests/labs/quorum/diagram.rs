@@ -59,6 +59,15 @@ fn replica_with_a_concurrent_version_is_not_called_stale() {
 }
 
 #[test]
+fn responses_are_listed_in_order_of_arrival() {
+    let spec =
+        "quorum:strict;r1;s1;commands=0;@5000cut.c2.n2;@5000latency.n1-c2.20000-20000;@10000do.c2.read.1";
+    let mut senders = node_labels(&session_at(spec, 100_000), NodeId::client(2));
+    senders.retain(|label| ["n1", "n3"].contains(&label.as_str()));
+    assert_eq!(senders, ["n3", "n1"]);
+}
+
+#[test]
 fn overlap_is_marked_on_the_shared_replica() {
     let spec = "quorum:strict;r1;s1;commands=0;@5000cut.c1.n3;@5000cut.c2.n1;@10000do.c1.write.1.7;\
         @100000do.c2.read.1";
