@@ -35,6 +35,7 @@ use super::{Node, World, query};
 const MAX_DISC_DIAMETER: f64 = 92.0;
 const TITLE_HEIGHT: f64 = 18.0;
 const NOTE_HEIGHT: f64 = 15.0;
+const MIN_SEAT_PITCH: f64 = 11.0;
 const CLIENT_SIZE: (f64, f64) = (104.0, 74.0);
 
 impl LabView for RaftModel {
@@ -202,6 +203,37 @@ impl FrameInputs<'_> {
         }
     }
 
+    /// Draws a server with one short line, which stays clear of the messages. A candidate has only its seats
+    /// there. A leader has its role and its seats or, if they do not fit, their count.
+    fn draw_with_line(&self, diagram: &mut Diagram<'_>, node: Node<'_>, slot: &CircleSlot) {
+        let disc = slot.disc.inset(1.0, 1.0);
+        let mut style = self.server_style(diagram, node, disc);
+        let is_urgent = style.status_tint == Tint::Danger;
+        if !is_urgent {
+            style.status.clear();
+        }
+        diagram.node(node.id, disc, &style);
+        diagram.panel(node.id, slot.label);
+        let Some(tally) = self.tally(node).filter(|_| !is_urgent) else {
+            return draw_title(diagram, node.id, slot.label, &style, Anchor::Middle);
+        };
+        let (count, voters) = tally.score();
+        let seats_width = |pitch: f64| voters as f64 * pitch + 6.0;
+        let role_width = if leader(node).is_some() { title_width(&style) } else { 0.0 };
+        if role_width == 0.0 || role_width + seats_width(MIN_SEAT_PITCH) <= slot.label.width {
+            let mut row = slot.label.centered(role_width + seats_width(20.0), TITLE_HEIGHT);
+            if role_width > 0.0 {
+                draw_title(diagram, node.id, row.take_left(role_width), &style, Anchor::Start);
+            }
+            self.draw_tally(diagram, node, &tally, row, Rect::default());
+        } else {
+            if tally.subject != Subject::Votes {
+                style.status = format!("{count}/{voters}");
+            }
+            draw_title(diagram, node.id, slot.label, &style, Anchor::Middle);
+        }
+    }
+
     /// Draws the servers with one line each, and their logs as a table beside or below them.
     fn draw_with_table(&self, diagram: &mut Diagram<'_>) {
         let (mut area, count) = (diagram.area(), self.world.servers().len());
@@ -212,24 +244,7 @@ impl FrameInputs<'_> {
         area.take_bottom(4.0);
         let (slots, clients) = place(self.world, area, CircleLabels::Stacked(TITLE_HEIGHT));
         for (node, slot) in self.world.servers().zip(&slots) {
-            let disc = slot.disc.inset(1.0, 1.0);
-            let mut style = self.server_style(diagram, node, disc);
-            // Short titles stay clear of the messages. A leader shows a count instead of seats.
-            let tally = self.tally(node);
-            if style.status_tint != Tint::Danger {
-                let counted = tally.as_ref().filter(|tally| tally.subject != Subject::Votes);
-                let score = counted.map(Tally::score).map(|(count, voters)| format!("{count}/{voters}"));
-                style.status = score.unwrap_or_default();
-            }
-            diagram.node(node.id, disc, &style);
-            diagram.panel(node.id, slot.label);
-            match tally.filter(|_| leader(node).is_none()) {
-                Some(tally) => {
-                    let row = slot.label.centered(count as f64 * 20.0 + 6.0, TITLE_HEIGHT);
-                    self.draw_tally(diagram, node, &tally, row, Rect::default());
-                }
-                None => draw_title(diagram, node.id, slot.label, &style, Anchor::Middle),
-            }
+            self.draw_with_line(diagram, node, slot);
         }
         self.draw_clients(diagram, clients, &slots);
         self.draw_notes(diagram, table.take_bottom(NOTE_HEIGHT), clients.height < 64.0);
@@ -363,7 +378,8 @@ impl FrameInputs<'_> {
     }
 
     /// Draws the clients in `corner` from the right, so that c1 is nearest to n1. If there is space lower down on
-    /// the left, c2 goes there, so that a partition can pass between the two.
+    /// the left, c2 goes there, so that a partition can pass between the two. Otherwise c1 takes the opposite
+    /// corner, if that is free.
     fn draw_clients(&self, diagram: &mut Diagram<'_>, mut corner: Rect, slots: &[CircleSlot]) {
         let count = self.world.clients().len();
         let width = (corner.width / count.max(1) as f64).min(1.4 * CLIENT_SIZE.0);
@@ -372,6 +388,14 @@ impl FrameInputs<'_> {
         let lower = candidates.into_iter().find(|rect| {
             diagram.is_wide() && !slots.iter().any(|slot| slot.disc.union(slot.label).intersects(*rect))
         });
+        let opposite = slots.first().filter(|_| count == 2 && lower.is_none()).and_then(|top| {
+            let rect = Rect { x: 2.0 * top.disc.center().x - corner.x - width, width, ..corner };
+            let is_taken = slots.iter().any(|slot| slot.disc.union(slot.label).intersects(rect));
+            (!is_taken && diagram.area().inflated(0.5).contains_rect(rect)).then_some(rect)
+        });
+        if opposite.is_some() {
+            corner.width = width;
+        }
         for (index, node) in self.world.clients().enumerate() {
             let mut style = diagram.node_style(node.id, NodeShape::Disc);
             match self.note(diagram, node) {
@@ -384,7 +408,8 @@ impl FrameInputs<'_> {
             if width < 70.0 {
                 style.name.clear();
             }
-            let rect = lower.filter(|_| index == 1).unwrap_or_else(|| corner.take_right(width));
+            let rect =
+                [opposite, lower].get(index).copied().flatten().unwrap_or_else(|| corner.take_right(width));
             diagram.captioned_disc(node.id, rect, &style);
         }
     }
