@@ -9,7 +9,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::Action;
+use faultscope_sim::{Action, StepKind};
 use faultscope_testing::by_tier;
 
 use super::driver::{Page, lesson_link};
@@ -75,12 +75,12 @@ fn appearances(session: &Session) -> Vec<NodeAppearance> {
     world.nodes().map(|node| session.variant().appearance(world, node, Lang::En)).collect()
 }
 
-/// Returns whether the steps after `step` had a note, or a foreground message is on its way.
+/// Returns whether the steps after `step` had a note or a reply, or a foreground message is on its way.
 fn is_eventful(session: &Session, step: u64) -> bool {
     let world = session.world();
     let mut moving = world.messages_in_flight().filter(|message| !message.held && !message.waiting);
     let mut entries = session.run().index().iter().take(session.step() as usize).skip(step as usize);
-    entries.any(|entry| entry.has_note())
+    entries.any(|entry| entry.has_note() || entry.kind == StepKind::Reply)
         || moving.any(|message| {
             !session.focus().message_style(session.variant(), world, message, Lang::En).is_background
         })
@@ -96,8 +96,8 @@ fn watch(page: &mut Page) -> Result<(), String> {
         if session.cursor_position() == start && page.now_ms - start_ms > RESPONSE_MS {
             return Err("nothing plays".to_owned());
         }
-        // The frame that declares a miss jumps over routine events, which nobody sees.
-        if page.controller.attempt_state() == Some(AttemptState::Missed) {
+        // The last frame of a miss jumps over routine events, which nobody sees.
+        if page.controller.attempt_state() == Some(AttemptState::Missed) && !page.is_playing() {
             break;
         }
         let has_changed = session.step() != step && {
