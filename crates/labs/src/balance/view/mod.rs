@@ -123,7 +123,7 @@ impl LabView for BalanceModel {
             (proxy_area, server_area) = (middle, bottom);
         }
         for (node, rect) in world.clients().zip(clients) {
-            draw_client(node, history, diagram, rect);
+            draw_client(world, node, history, diagram, rect);
         }
         let mut ports = Vec::new();
         for (index, &node) in proxies.iter().enumerate().rev() {
@@ -234,7 +234,13 @@ fn draw_charts(history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Re
     );
 }
 
-fn draw_client(node: Node<'_>, history: &BalanceHistory, diagram: &mut Diagram<'_>, rect: Rect) {
+fn draw_client(
+    world: World<'_>,
+    node: Node<'_>,
+    history: &BalanceHistory,
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+) {
     let mut style = diagram.node_style(node.id, NodeShape::Box);
     if rect.height < 50.0 && rect.width < 150.0 {
         style.name.clear();
@@ -243,6 +249,9 @@ fn draw_client(node: Node<'_>, history: &BalanceHistory, diagram: &mut Diagram<'
     let Some(Balance::Client(client)) = node.machine() else { return };
     if client.rate > 0 || client.users > 0 {
         diagram.stream(node.id, client.address, 15.0, FIRST_ATTEMPT.fill());
+        if !world.node(client.address).is_some_and(query::is_responsive) {
+            diagram.mark_unanswered(node.id, client.address);
+        }
     } else {
         diagram.link(node.id, client.address);
     }

@@ -42,8 +42,8 @@ pub(super) fn draw_server(
     let mut style = NodeStyle { icon: Some(Icon::Server), ..diagram.node_style(node.id, NodeShape::Box) };
     let is_low = rect.height < 62.0 && rect.width >= 150.0;
     // A low or narrow box has no room for a warning in its header, so the warning goes elsewhere.
-    let warning =
-        (style.status_tint != Tint::Neutral).then(|| (style.status.clone(), style.status_tint.text()));
+    let warning = (style.status_tint != Tint::Neutral && !style.status.is_empty())
+        .then(|| (style.status.clone(), style.status_tint.text()));
     let percent = history.share_percent(node.id, diagram.now_us()).map(|percent| percent.to_string());
     let share = percent.as_ref().map_or_else(String::new, |percent| format!("{percent}%"));
     let full_share = percent.as_ref().map(|percent| strings::SHARE.fill(lang, &[("percent", percent)]));
@@ -112,8 +112,7 @@ pub(super) fn draw_server(
             Style::fill(tint.stroke())
         }
     };
-    let is_stacked = inside.width < 150.0 && inside.height >= 44.0;
-    let pool_fraction = if params.workers > 8 { 0.55 } else { 0.4 };
+    let is_stacked = !is_low && inside.width < 150.0 && inside.height >= 44.0;
     let warning = warning.filter(|_| rect.width < 150.0);
     if let Some((text, color)) = warning.as_ref().filter(|_| !is_stacked) {
         widgets.text(inside.take_bottom(14.0), text, font::CAPTION.end(), *color);
@@ -121,7 +120,12 @@ pub(super) fn draw_server(
     let (queue, pool) = if is_stacked {
         (inside.row(0, 2, 2.0), inside.row(1, 2, 2.0))
     } else {
-        let pool = inside.take_right(inside.width * pool_fraction);
+        let fraction = match params.workers {
+            1 => 0.28,
+            2..=8 => 0.4,
+            _ => 0.55,
+        };
+        let pool = inside.take_right(inside.width * fraction);
         inside.take_right(8.0);
         (inside, pool)
     };

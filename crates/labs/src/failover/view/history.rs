@@ -89,11 +89,14 @@ impl faultscope_sim::History<Failover> for History {
             return;
         };
         let previous = self.latest.replace(site.view);
-        if previous.is_none_or(|view| view.active != site.view.active) || step.kind == StepKind::Restart {
+        let has_taken_over = previous.is_none_or(|view| view.active != site.view.active);
+        if has_taken_over || step.kind == StepKind::Restart {
+            let lost_before = self.lost_count;
             self.recount(&site.log);
-        }
-        if previous.is_none_or(|view| view.active != site.view.active) {
-            self.takeover_lsn = site.log.end();
+            // Earlier losses keep their place in the log.
+            if has_taken_over && (lost_before == 0 || self.lost_count > lost_before) {
+                self.takeover_lsn = site.log.end();
+            }
         }
     }
 }

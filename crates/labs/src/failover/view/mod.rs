@@ -251,11 +251,11 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
         } else {
             // The wire has the colour of the orders that the site at its end accepts.
             let epoch = world.node(site).and_then(query::site_of).map_or(0, |site| site.view.epoch);
-            diagram.stream(
+            let width = if client.is_fresh { 5.0 } else { 3.0 };
+            diagram.styled_link(
                 node.id,
                 site,
-                if client.is_fresh { 10.0 } else { 4.0 },
-                Tint::Epoch(epoch.into()).fill(),
+                Style::stroke(Tint::Epoch(epoch.into()).stroke(), width).faded(0.55),
             );
         }
     }
@@ -264,7 +264,8 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let line_height = (inside.height / 3.0).max(13.0);
     let brief =
         client.pending.map(|call| call.write).or(client.last_acknowledged).map(|write| write.to_string());
-    let choices = [order.as_str(), brief.as_deref().unwrap_or_default()];
+    let order = if brief.is_none() { strings::NO_ORDERS.get(lang) } else { &order };
+    let choices = [order, brief.as_deref().unwrap_or_default()];
     widgets.first_fitting(inside.take_top(line_height), &choices, font::CAPTION, style.status_tint.text());
     let Some(site) = client.site else { return };
     let name = site_name(site, lang);

@@ -47,9 +47,11 @@ impl LabView for MapReduceModel {
             Some(MapReduce::Master(master)) => master_appearance(master, lang),
             Some(MapReduce::Worker(worker)) => {
                 let tasks = task_list(worker);
+                // A slow worker may have been sent a task that it has not got round to starting.
+                let no_task = if node.slow_processor_us().is_some() { strings::SLOW } else { strings::IDLE };
                 NodeAppearance {
                     role: strings::WORKER.get(lang).to_owned(),
-                    remark: if tasks.is_empty() { strings::IDLE.get(lang).to_owned() } else { tasks },
+                    remark: if tasks.is_empty() { no_task.get(lang).to_owned() } else { tasks },
                     remark_is_input: true,
                     ..NodeAppearance::default()
                 }

@@ -44,6 +44,16 @@ pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, maps: &[Rect], redu
             diagram.widgets(None).behind().pen().path(path, style);
         }
     }
+    // Bands to different reduce tasks cross, so labels on all of them would keep giving way to each other. Only the
+    // words of the busiest reduce task are labelled.
+    let words_of = |part: &u16| {
+        job.maps
+            .iter()
+            .flat_map(|map| map.output.iter())
+            .filter(|word| job.partition_of(word) == *part)
+            .count()
+    };
+    let busiest = (0..job.reduces.len() as u16).max_by_key(words_of);
     for message in job.world.messages_in_flight() {
         let Message::Pairs { job: number, split, part, words } = message.body else { continue };
         let Some(first) = words.first().filter(|_| *number == job.number) else { continue };
@@ -59,10 +69,10 @@ pub(super) fn draw(job: &Job<'_>, diagram: &mut Diagram<'_>, maps: &[Rect], redu
             height: 18.0,
             ..lane
         });
-        if chip.width() <= lane.width && diagram.is_free(rect) {
-            diagram.widgets(None).chip(rect, &chip);
+        if busiest == Some(*part) && chip.width() <= lane.width && diagram.is_free(rect) {
+            diagram.widgets(None).exact().chip(rect, &chip);
         } else {
-            diagram.widgets(None).behind().pen().circle(at, 5.0, Style::fill(tint.stroke()));
+            diagram.widgets(None).behind().exact().pen().circle(at, 5.0, Style::fill(tint.stroke()));
         }
     }
 }
