@@ -128,7 +128,9 @@ impl WidgetPainter<'_> {
         // With a round value per coin, as many coins leave one stack as reach the others.
         let smallest = full.div_ceil(capacity as u64).max(1);
         let power = 10_u64.pow(smallest.ilog10());
-        let value = [1, 2, 5].into_iter().find(|factor| factor * power >= smallest).unwrap_or(10) * power;
+        let round = [1, 2, 5].into_iter().find(|factor| factor * power >= smallest).unwrap_or(10) * power;
+        // A low stack needs all its coins to tell amounts apart.
+        let value = if capacity >= 8.0 { round } else { smallest };
         let to_coins = |amount: u64| {
             let coins = (amount as f64 / value as f64).round();
             if amount == 0 { 0 } else { coins.clamp(1.0, capacity) as usize }
