@@ -38,11 +38,19 @@ use crate::lab::i18n::Lang;
 use crate::lab::schema::Settings;
 use crate::lab::units::parse_duration_us;
 use crate::lab::{Lab, Variant};
-use crate::run::session::Session;
 use crate::strings;
 
 /// The word that selects the lab's summary instead of a node.
 const RUN: &str = "run";
+
+/// What a predicate needs, besides a state, to read the state's fields.
+pub trait RunDefinition {
+    /// Returns the variant being run.
+    fn variant(&self) -> &dyn Variant;
+
+    /// Returns the run's settings.
+    fn settings(&self) -> &Settings;
+}
 
 /// A syntax error in a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -298,17 +306,17 @@ impl Predicate {
         })
     }
 
-    /// Evaluates the predicate in a state of the session's run, which `step`, if any, reached.
+    /// Evaluates the predicate in a state of `run`, which `step`, if any, reached.
     ///
     /// Returns `None` if it is false. Otherwise the inner option is the node that satisfied the first
     /// condition.
     pub fn holds(
         &self,
-        session: &Session,
+        run: &dyn RunDefinition,
         sim_state: &SimState,
         step: Option<&Step>,
     ) -> Option<Option<NodeId>> {
-        PredicateMatcher::new(self, session).holds(sim_state, step)
+        PredicateMatcher::new(self, run).holds(sim_state, step)
     }
 }
 
@@ -323,9 +331,9 @@ pub struct PredicateMatcher<'a> {
 }
 
 impl<'a> PredicateMatcher<'a> {
-    /// Creates a matcher for runs with the session's variant and settings.
-    pub fn new(predicate: &'a Predicate, session: &'a Session) -> Self {
-        Self { predicate, variant: session.variant(), settings: session.settings(), cache: Vec::new() }
+    /// Creates a matcher for the states of `run`.
+    pub fn new(predicate: &'a Predicate, run: &'a dyn RunDefinition) -> Self {
+        Self { predicate, variant: run.variant(), settings: run.settings(), cache: Vec::new() }
     }
 
     /// Evaluates like [`Predicate::holds`]. Must be called for consecutive steps.

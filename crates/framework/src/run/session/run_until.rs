@@ -4,8 +4,10 @@ use faultscope_core::NodeId;
 use faultscope_sim::{IndexEntry, Status, Step, StepKind};
 
 use super::Session;
+use crate::lab::Variant;
 use crate::lab::i18n::{Lang, unknown_name_message};
-use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RenamedField};
+use crate::lab::schema::Settings;
+use crate::run::predicate::{ParsePredicateError, Predicate, PredicateMatcher, RenamedField, RunDefinition};
 use crate::strings;
 
 /// A kind of step at which seeking stops.
@@ -171,6 +173,16 @@ impl ForwardSearch {
             }
         }
         found
+    }
+}
+
+impl RunDefinition for Session {
+    fn variant(&self) -> &dyn Variant {
+        self.variant
+    }
+
+    fn settings(&self) -> &Settings {
+        &self.settings
     }
 }
 
