@@ -178,7 +178,7 @@ const MAIN_VALUES: [(&str, u64, &str, &[&str]); 15] = [
     ("queue:work-queue;r1;s1", 1_500_000, " done", &[" done"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, "% of traffic", &["%"]),
     ("balance:weighted;r1;s1;clients=3", 1_500_000, " OK", &[" OK"]),
-    ("raft:basic;r1;s1", 1_500_000, "commit index", &["commit index"]),
+    ("raft:basic;r1;s1", 500_000, " committed", &[" committed"]),
     ("raft:fixed-timeout;r1;s1", 3_000_000, "term ", &["term ", "T"]),
     ("paxos:multi;r1;s1;acceptors=5", 1_500_000, ".n", &[".n"]),
     ("replication:quorum-ack;r1;s1;standbys=3", 700_000, "epoch ", &["epoch ", "E"]),

@@ -139,14 +139,14 @@ mod tests {
     fn touch_selects_the_nearest_small_node() {
         let mut scene = scene();
         let style = Style::fill(ColorToken::Sheet);
-        for (code, x) in [(2, 82.0), (3, 96.0)] {
+        for (code, x) in [(2, 74.0), (3, 88.0)] {
             scene.pen(Layer::Nodes, HitTarget::Node(code)).circle(Point::new(x, 50.0), 10.0, style);
         }
-        // The second node covers a part of the first, and the message a part of the second.
+        // The second node covers a part of the first, and the message lies just beside the second.
         for (x, mouse, touch) in [
-            (88.0, HitTarget::Node(3), HitTarget::Node(2)),
+            (80.0, HitTarget::Node(3), HitTarget::Node(2)),
             (100.0, HitTarget::Message(7), HitTarget::Node(3)),
-            (68.0, HitTarget::Node(1), HitTarget::Node(1)),
+            (62.0, HitTarget::Node(1), HitTarget::Node(1)),
         ] {
             let at = Point::new(x, 50.0);
             assert_eq!([false, true].map(|is_touch| target_at(&scene, at, is_touch)), [mouse, touch], "{x}");
