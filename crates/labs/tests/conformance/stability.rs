@@ -131,7 +131,7 @@ fn dots_never_cover_message_labels(lab: &'static Lab) {
             match mark.shape {
                 Shape::Text(_) => labels.push(mark),
                 Shape::Circle { .. } => {
-                    assert!(!labels.iter().any(is_covered), "{}", session.spec_at_cursor())
+                    assert!(!labels.iter().any(is_covered), "{}", session.spec_at_cursor());
                 }
                 _ => {}
             }

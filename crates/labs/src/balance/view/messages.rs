@@ -7,7 +7,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::balance::{Balance, HealthChecking, Message, Status};
 
 use super::{FIRST_ATTEMPT, RETRY, SLOW};
-use crate::balance::{World, query, strings};
+use crate::balance::{Node, World, query, strings};
 
 /// The largest number of clients whose requests can be followed one by one.
 const MAX_FOLLOWED_CLIENTS: usize = 2;
@@ -55,11 +55,11 @@ pub(super) fn style(
             labeled(strings::LIST, is_news)
         }
         Message::Renew => {
-            let is_listed = matches!(world.node(to).and_then(|node| node.machine()), Some(Balance::Registry(registry)) if registry.servers.contains(&from));
+            let is_listed = matches!(world.node(to).and_then(Node::machine), Some(Balance::Registry(registry)) if registry.servers.contains(&from));
             labeled(strings::RENEW, !is_listed && responds(to) && is_up(from) == Some(false))
         }
         Message::Advertise => {
-            let is_news = matches!(world.node(to).and_then(|node| node.machine()), Some(Balance::Client(client)) if client.address != from);
+            let is_news = matches!(world.node(to).and_then(Node::machine), Some(Balance::Client(client)) if client.address != from);
             labeled(strings::ADVERTISE, is_news)
         }
         Message::Fetch { .. } | Message::Accepted { .. } => MessageStyle::background(),

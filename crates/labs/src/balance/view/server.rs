@@ -73,7 +73,7 @@ pub(super) fn draw_server(
             query::active_balancer(world).is_some_and(|(_, balancer)| !balancer.breaker.is_open);
         match query::backend(world, node.id).filter(|backend| backend.is_available() && is_forwarding) {
             Some(backend) if percent.is_some() => {
-                draw_lost_requests(backend, &share, &mut widgets, inside, lang)
+                draw_lost_requests(backend, &share, &mut widgets, inside, lang);
             }
             Some(_) => {}
             None if is_forwarding => {
@@ -82,7 +82,7 @@ pub(super) fn draw_server(
                     strings::OUT_OF_ROTATION.get(lang),
                     font::BODY,
                     ColorToken::InkSoft,
-                )
+                );
             }
             None => {}
         }

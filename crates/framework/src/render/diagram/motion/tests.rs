@@ -145,7 +145,7 @@ fn log_scrolls_without_overprinting() {
     let log = |first| {
         let entry = |index| Some(Chip::new(format!("x={index}"), Tint::Ok));
         frame(&|widgets| {
-            widgets.strip(Rect::new(0.0, 0.0, 120.0, 22.0), StripWindow { first, slots: 3 }, &entry)
+            widgets.strip(Rect::new(0.0, 0.0, 120.0, 22.0), StripWindow { first, slots: 3 }, &entry);
         })
     };
     assert_eq!(places(&picture(&log(1), &log(2), HALF_US), "x=3"), [80.0]);
