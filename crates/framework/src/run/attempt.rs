@@ -19,15 +19,17 @@ use forecast::{Forecast, Outcome, Plan};
 use crate::lab::i18n::Lang;
 use crate::run::lesson::{Exercise, GoalStatus};
 use crate::run::lesson_progress::LessonProgress;
-use crate::run::pacing::{CursorTransition, MAX_TRANSITION_US, Pace};
+use crate::run::pacing::{CursorTransition, Pace};
 use crate::run::session::Session;
 
-/// The real time for a stretch in which there is nothing to follow, in microseconds.
-const BRIEF_US: u64 = 900_000;
+/// The real time from the last visible effect to the stop, in microseconds.
+const TAIL_US: u64 = 750_000;
+/// The real time for which a move's first effects keep their pace in a shortened transition, in microseconds.
+const UNHURRIED_US: u64 = 3_500_000;
 /// The real time above which a move's effects are played without routine traffic, in microseconds.
 const LONG_US: u64 = 8_000_000;
-/// The longest real time for which a failed attempt plays before its verdict, in microseconds.
-const MAX_MISS_US: u64 = 9_000_000;
+/// The longest real time for which effects play that fall short of the goal, in microseconds.
+const MAX_UNSUCCESSFUL_US: u64 = 8_500_000;
 
 /// The state of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -166,24 +168,27 @@ impl Attempt {
         }
     }
 
-    /// Returns the transition from the cursor to the next stop. If that would be long, the session's focus makes
-    /// routine traffic background until the lesson next restores it.
+    /// Returns the transition from the cursor to the next stop, which follows the last visible effect within a
+    /// second. If the transition would be long, the session's focus makes routine traffic background until the
+    /// lesson next restores it.
     pub fn transition(&self, lesson: &LessonProgress, session: &mut Session) -> CursorTransition {
         let from = session.cursor_position();
         let (last_shown, stop) = (self.plan.last_shown.max(from), self.plan.stop.max(from));
-        let is_miss = self.plan.outcome.is_miss();
         // The dashboard shows none of the messages by which playback is paced, and a miss may have no effects.
-        if lesson.is_diagram_hidden() || (is_miss && last_shown == from) {
-            return CursorTransition::new(session, from, &[stop], Pace::Normal).within(BRIEF_US);
+        if lesson.is_diagram_hidden() || last_shown == from {
+            return CursorTransition::new(session, from, &[stop], Pace::Normal).within(0, TAIL_US);
         }
-        let mut transition = CursorTransition::new(session, from, &[last_shown], Pace::Normal);
+        let mut transition = CursorTransition::to_last_effect(session, last_shown);
         if transition.real_us() > LONG_US {
             let mut focus = session.focus().clone();
             focus.ignored_types.extend(self.exercise.routine_types.iter().map(|name| (*name).to_owned()));
             session.set_focus(focus);
-            transition = CursorTransition::new(session, from, &[last_shown], Pace::Normal);
+            transition = CursorTransition::to_last_effect(session, last_shown);
         }
-        transition.within(if is_miss { MAX_MISS_US } else { MAX_TRANSITION_US }).ending_at(stop)
+        if !matches!(self.plan.outcome, Outcome::Solved | Outcome::Turn) {
+            transition = transition.within(UNHURRIED_US, MAX_UNSUCCESSFUL_US);
+        }
+        transition.with_tail(last_shown, TAIL_US).ending_at(stop)
     }
 
     /// Returns the state at the cursor. `is_playing` says whether playback is running or about to run.

@@ -64,16 +64,30 @@ impl CursorTransition {
     /// never accelerated. Steps that the session has not simulated yet are simulated on a copy.
     pub fn new(session: &Session, from: CursorPosition, waypoints: &[CursorPosition], pace: Pace) -> Self {
         let end = waypoints.last().copied().unwrap_or(from);
-        let mut run = Cow::Borrowed(session.run());
         if pace == Pace::Instant || end <= from {
-            return Self::from_segments(&run, Vec::new(), end, end, 1);
+            return Self::from_segments(session.run(), Vec::new(), end, end, 1);
         }
-        if end.step > run.len() {
-            let missing = end.step - run.len();
-            run.to_mut().play_until(u64::MAX, missing);
-        }
+        let run = simulated_up_to(session, end);
         let source = Source { variant: session.variant(), focus: session.focus(), run: &run };
         Self::plan(source, from, waypoints, end).fit(pace)
+    }
+
+    /// Plans a transition from the cursor to the last effect up to `limit`: a cue, a note or a reply. That effect
+    /// is never accelerated. Without one, the transition ends at the cursor.
+    pub(crate) fn to_last_effect(session: &Session, limit: CursorPosition) -> Self {
+        let (from, run) = (session.cursor_position(), simulated_up_to(session, limit));
+        let source = Source { variant: session.variant(), focus: session.focus(), run: &run };
+        let cues = find_cues(source, from, limit);
+        let is_reported = |step: &u64| {
+            let entry = run.index().get(*step as usize - 1);
+            entry.is_some_and(|entry| entry.has_note() || entry.kind == StepKind::Reply)
+        };
+        let reported = (from.step + 1..=limit.step).rfind(is_reported);
+        let mut end = reported.map_or(from, |step| source.position_after(step));
+        for cue in &cues {
+            end = end.max(if cue.kind == CueKind::Message { cue.end.min(limit) } else { cue.start });
+        }
+        Self::from_cues(source, cues, from, &[end], end).fit(Pace::Normal)
     }
 
     /// Plans a transition whose duration is not limited.
@@ -83,7 +97,16 @@ impl CursorTransition {
         waypoints: &[CursorPosition],
         end: CursorPosition,
     ) -> Self {
-        let mut cues = find_cues(source, from, end);
+        Self::from_cues(source, find_cues(source, from, end), from, waypoints, end)
+    }
+
+    fn from_cues(
+        source: Source<'_>,
+        mut cues: Vec<Cue>,
+        from: CursorPosition,
+        waypoints: &[CursorPosition],
+        end: CursorPosition,
+    ) -> Self {
         // An awaited state may be visible in ways that no appearance reflects, and so may the action just taken.
         let entry_at = |position: CursorPosition| {
             let entry = source.run.index().get((position.step as usize).checked_sub(1)?)?;
@@ -144,13 +167,26 @@ impl CursorTransition {
         self
     }
 
-    /// Speeds the transition up evenly, if necessary, so that it takes at most `max_us` of real time.
+    /// Speeds up what follows the first `unhurried_us` of real time, if necessary, so that the transition takes at
+    /// most `max_us`, which must not be less.
     #[must_use]
-    pub(crate) fn within(mut self, max_us: u64) -> Self {
-        let total_us = self.real_us().max(max_us);
+    pub(crate) fn within(mut self, unhurried_us: u64, max_us: u64) -> Self {
+        let (total_us, mut left_us) = (self.real_us().max(max_us), unhurried_us);
         for segment in &mut self.segments {
-            segment.real_us = scale(segment.real_us, max_us, total_us);
+            let kept_us = segment.real_us.min(left_us);
+            left_us -= kept_us;
+            segment.real_us =
+                kept_us + scale(segment.real_us - kept_us, max_us - unhurried_us, total_us - unhurried_us);
         }
+        self
+    }
+
+    /// Replaces the pause at the end by a movement on to `to` that takes `real_us` of real time.
+    #[must_use]
+    pub(crate) fn with_tail(mut self, to: CursorPosition, real_us: u64) -> Self {
+        let from = std::mem::replace(&mut self.end, to);
+        self.segments.truncate(self.segments.partition_point(|segment| segment.from < from));
+        self.segments.push(Segment { to, ..Segment::hold(from, real_us, Subject::Idle) });
         self
     }
 
@@ -227,6 +263,16 @@ impl CursorTransition {
         }
         None
     }
+}
+
+/// Returns the session's run, or a copy if steps up to `end` have yet to be simulated.
+fn simulated_up_to(session: &Session, end: CursorPosition) -> Cow<'_, Run> {
+    let mut run = Cow::Borrowed(session.run());
+    if end.step > run.len() {
+        let missing = end.step - run.len();
+        run.to_mut().play_until(u64::MAX, missing);
+    }
+    run
 }
 
 /// Returns the cues between two positions, replaying a bounded number of steps.
