@@ -5,7 +5,6 @@ use std::rc::Rc;
 use faultscope_framework::run::attempt::{Attempt, AttemptState};
 use faultscope_framework::run::lesson::Exercise;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_sim::Action;
 
 use super::Controller;
@@ -134,7 +133,7 @@ impl Controller {
         let is_open = self.attempt_state().is_some_and(AttemptState::can_wait);
         if let Some(current) = self.lesson.exercise.as_mut().filter(|_| is_open) {
             current.will_play = true;
-            self.plan_attempt();
+            self.plan_attempt(0);
         }
     }
 
@@ -144,11 +143,11 @@ impl Controller {
     }
 
     /// Does one frame's share of the search for the next stop, and starts playback if that completes it.
-    pub(super) fn plan_attempt(&mut self) {
+    pub(super) fn plan_attempt(&mut self, frame_us: u64) {
         let Some((lesson, current)) = self.lesson.state.active().zip(self.lesson.exercise.as_mut()) else {
             return;
         };
-        current.attempt.plan(&self.run.read(), MAX_STEPS_PER_FRAME);
+        current.attempt.plan(&self.run.read(), frame_us);
         if !current.attempt.is_planning() && std::mem::take(&mut current.will_play) {
             let transition = self.run.handle.write(|session| current.attempt.transition(lesson, session));
             self.play_animation(transition);

@@ -143,7 +143,7 @@ impl Controller {
         let is_moving = self.player.playback.is_playing() && !self.environment.prefers_reduced_motion;
         self.player.motion.tick(real_us, is_moving);
         if self.is_planning() && !self.player.playback.is_moving() {
-            self.plan_attempt();
+            self.plan_attempt(real_us);
             return Cause::Frame { is_refresh_due: !self.is_planning() };
         }
         let is_refresh_due = match self.advance_playback(real_us) {

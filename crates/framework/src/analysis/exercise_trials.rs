@@ -9,7 +9,6 @@ use crate::lab::i18n::Lang;
 use crate::run::attempt::{Attempt, AttemptState, Report};
 use crate::run::lesson::Exercise;
 use crate::run::lesson_progress::LessonProgress;
-use crate::run::playback::MAX_STEPS_PER_FRAME;
 use crate::run::session::Session;
 
 /// The maximum number of moves on the diagram that are tried for one verb.
@@ -274,7 +273,7 @@ impl Learner {
     fn watch(&mut self) {
         if self.attempt.is_planning() {
             while self.attempt.is_planning() {
-                self.attempt.plan(&self.session, MAX_STEPS_PER_FRAME);
+                self.attempt.plan(&self.session, 0);
             }
             let transition = self.attempt.transition(&self.lesson, &mut self.session);
             self.delay_us = transition.real_us();

@@ -19,7 +19,7 @@ use forecast::{Forecast, Outcome, Plan};
 use crate::lab::i18n::Lang;
 use crate::run::lesson::{Exercise, GoalStatus};
 use crate::run::lesson_progress::LessonProgress;
-use crate::run::pacing::{CursorTransition, Pace};
+use crate::run::pacing::{CursorTransition, MAX_STEPS_PER_FRAME, Pace};
 use crate::run::session::Session;
 
 /// The real time from the last visible effect to the stop, in microseconds.
@@ -30,6 +30,10 @@ const UNHURRIED_US: u64 = 3_500_000;
 const LONG_US: u64 = 8_000_000;
 /// The longest real time for which effects play that fall short of the goal, in microseconds.
 const MAX_UNSUCCESSFUL_US: u64 = 8_500_000;
+/// The real time in which [`MAX_STEPS_PER_FRAME`] steps are simulated ahead, in microseconds.
+const FRAME_US: u64 = 16_000;
+/// The longest frame for which simulating ahead makes up, in microseconds.
+const MAX_FRAME_US: u64 = 4 * FRAME_US;
 
 /// The state of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,6 +75,8 @@ pub struct Attempt {
     moves: Vec<ScheduledAction>,
     /// The simulation that will replace the plan, while it is in progress.
     forecast: Option<Box<Forecast>>,
+    /// The real time that the latest forecast has taken, in microseconds.
+    planning_us: u64,
     plan: Plan,
     /// The feedback from the moment at which the cursor reached the plan's stop.
     feedback: Option<Feedback>,
@@ -86,6 +92,7 @@ impl Attempt {
             exercise,
             moves: Vec::new(),
             forecast: None,
+            planning_us: 0,
             feedback: None,
             is_solution_shown: false,
             hints_shown: 0,
@@ -152,6 +159,7 @@ impl Attempt {
     pub fn wait(&mut self, session: &Session) {
         if self.forecast.is_none() && self.has_arrived(session) {
             (self.forecast, self.feedback) = (Some(Forecast::new(&self.exercise, session, true)), None);
+            self.planning_us = 0;
         }
     }
 
@@ -160,9 +168,14 @@ impl Attempt {
         self.forecast.is_some()
     }
 
-    /// Simulates about `max_steps` further steps to find the next stop. The session is not affected.
-    pub fn plan(&mut self, session: &Session, max_steps: u64) {
+    /// Simulates further to find the next stop. The session is not affected.
+    ///
+    /// `frame_us` is the real time since the previous frame, in microseconds. Longer frames simulate more steps, so
+    /// that a low frame rate does not delay the verdict.
+    pub fn plan(&mut self, session: &Session, frame_us: u64) {
         let Some(forecast) = &mut self.forecast else { return };
+        self.planning_us = self.planning_us.saturating_add(frame_us);
+        let max_steps = MAX_STEPS_PER_FRAME * frame_us.clamp(FRAME_US, MAX_FRAME_US) / FRAME_US;
         if let Some(plan) = forecast.advance(&self.exercise, session, max_steps) {
             (self.plan, self.forecast, self.feedback) = (plan, None, None);
         }
@@ -174,9 +187,11 @@ impl Attempt {
     pub fn transition(&self, lesson: &LessonProgress, session: &mut Session) -> CursorTransition {
         let from = session.cursor_position();
         let (last_shown, stop) = (self.plan.last_shown.max(from), self.plan.stop.max(from));
+        // If the move itself is the last effect, the learner has been waiting since planning began.
+        let brief_us = TAIL_US.saturating_sub(self.planning_us);
         // The dashboard shows none of the messages by which playback is paced, and a miss may have no effects.
         if lesson.is_diagram_hidden() || last_shown == from {
-            return CursorTransition::new(session, from, &[stop], Pace::Normal).within(0, TAIL_US);
+            return CursorTransition::new(session, from, &[stop], Pace::Normal).within(0, brief_us);
         }
         let mut transition = CursorTransition::to_last_effect(session, last_shown);
         if transition.real_us() > LONG_US {
@@ -188,7 +203,8 @@ impl Attempt {
         if !matches!(self.plan.outcome, Outcome::Solved | Outcome::Turn) {
             transition = transition.within(UNHURRIED_US, MAX_UNSUCCESSFUL_US);
         }
-        transition.with_tail(last_shown, TAIL_US).ending_at(stop)
+        let tail_us = if transition.end() == from { brief_us } else { TAIL_US };
+        transition.with_tail(last_shown, tail_us).ending_at(stop)
     }
 
     /// Returns the state at the cursor. `is_playing` says whether playback is running or about to run.
