@@ -249,8 +249,11 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
     for (index, (name, partition)) in params.all_partitions().zip(&controller.partitions).enumerate() {
         let row = inside.row(index, count, 3.0);
         let mut row = row.centered(row.width, 20.0);
-        if count > 1 && row.width >= 22.0 + 26.0 * f64::from(params.brokers) {
-            widgets.text(row.take_left(22.0), &format!("P{index}"), font::CAPTION, ColorToken::InkSoft);
+        // Use the name that the brokers' logs have.
+        let (label, label_width) =
+            if params.topics > 1 { (name.to_string(), 58.0) } else { (format!("P{index}"), 22.0) };
+        if count > 1 && row.width >= label_width + 26.0 * f64::from(params.brokers) {
+            widgets.text(row.take_left(label_width), &label, font::CAPTION, ColorToken::InkSoft);
         }
         for (column, broker) in params.brokers().enumerate() {
             let state = match () {
