@@ -4,8 +4,8 @@
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::open_error::OpenError;
-use faultscope_framework::run::import;
 use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::{import, opening};
 use faultscope_labs::{LABS, catalogue};
 use faultscope_sim::MAX_SPEC_BYTES;
 
@@ -31,10 +31,13 @@ enum Outcome {
 
 /// Opens a run spec natively, with the same error recovery as the page.
 fn open_natively(spec: &str) -> Result<Session, OpenError> {
-    // A bare lab ID selects its first variant.
-    let bare_lab = LABS.iter().find(|lab| lab.id == spec);
-    let spec = bare_lab.map_or(spec.to_owned(), |lab| format!("{spec}:{}", lab.variants[0].info().id));
-    let mut session = catalogue::open_lenient(&spec)?;
+    // A bare lab ID selects its opening scenario.
+    if let Some(lab) = LABS.iter().find(|lab| lab.id == spec) {
+        let mut session = catalogue::open_lenient(lab.opening)?;
+        opening::seek_start(&mut session);
+        return Ok(session);
+    }
+    let mut session = catalogue::open_lenient(spec)?;
     session.continue_loading(u64::MAX);
     Ok(session)
 }

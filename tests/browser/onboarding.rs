@@ -125,7 +125,7 @@ fn first_time_visitor_completes_goal_on_phone() {
         view,
         FIRST_VISIT_JS,
     );
-    page.wait_for("document.querySelector('main.view-learn .hint')?.textContent.includes('freeze')");
+    page.wait_for("document.querySelector('main.view-learn .move-bar')?.textContent.includes('Freeze')");
     let toggle_pause = |page: &mut Page| {
         page.settle();
         let (_, (x, y)) =

@@ -1,12 +1,13 @@
 //! The phone layout: tabs, touch input, the action sheet and horizontal overflow.
 
 use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    app_data, current_step, first_server, horizontal_overflow, now_us, open_at, text_content, wait_for_step,
-    wait_for_url, wait_until_hatched,
+    app_data, current_step, first_server, horizontal_overflow, now_us, open_at, spec_at_step, text_content,
+    wait_for_step, wait_for_url, wait_until_hatched,
 };
 
 checks![
@@ -63,7 +64,8 @@ fn tapping_node_opens_its_actions(lab: &'static Lab) {
     open_actions(&mut page, node, at);
     assert!(horizontal_overflow(&mut page) <= 0, "the actions are wider than the phone");
     let title = text_content(&mut page, ".sheet.actions h2");
-    assert!(title.contains(&node.to_string()), "{title}");
+    let name = faultscope_labs::open(&spec_at_step(lab, 60)).unwrap().node_name(node, Lang::En);
+    assert!(title.contains(&name), "{title} should contain {name}");
     page.tap(".sheet.actions .context-actions button.fault[aria-keyshortcuts=C]");
     wait_until_hatched(&mut page, node, true);
     wait_for_url(&mut page, &format!("crash.{node}"), true);
