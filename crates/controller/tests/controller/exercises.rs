@@ -106,6 +106,16 @@ fn idle_time_names_the_awaited_timer_and_a_tap_pauses_instead_of_skipping() {
 }
 
 #[test]
+fn second_wait_does_not_repeat_the_effects_of_the_first() {
+    let mut page = election_exercise(Environment::default());
+    play(&mut page, WAIT);
+    let first = view(&page).report.summary;
+    assert!(first.starts_with("As time passes, "), "{first}");
+    play(&mut page, WAIT);
+    assert_ne!(view(&page).report.summary, first);
+}
+
+#[test]
 fn miss_offers_another_try_and_a_hint() {
     let mut page = election_exercise(Environment::default());
     let start = page.session().cursor_position();

@@ -77,6 +77,8 @@ pub struct Attempt {
     forecast: Option<Box<Forecast>>,
     /// The real time that the latest forecast has taken, in microseconds.
     planning_us: u64,
+    /// The step after which the learner last let time pass.
+    waited_step: u64,
     plan: Plan,
     /// The feedback from the moment at which the cursor reached the plan's stop.
     feedback: Option<Feedback>,
@@ -93,6 +95,7 @@ impl Attempt {
             moves: Vec::new(),
             forecast: None,
             planning_us: 0,
+            waited_step: 0,
             feedback: None,
             is_solution_shown: false,
             hints_shown: 0,
@@ -145,9 +148,9 @@ impl Attempt {
             Some(step) => {
                 let mut reached = session.fork();
                 reached.seek_step(step);
-                Feedback::new(&self.exercise, self.plan.outcome, &reached)
+                Feedback::new(&self.exercise, self.plan.outcome, self.waited_step, &reached)
             }
-            None => Feedback::new(&self.exercise, self.plan.outcome, session),
+            None => Feedback::new(&self.exercise, self.plan.outcome, self.waited_step, session),
         }
     }
 
@@ -159,7 +162,7 @@ impl Attempt {
     pub fn wait(&mut self, session: &Session) {
         if self.forecast.is_none() && self.has_arrived(session) {
             (self.forecast, self.feedback) = (Some(Forecast::new(&self.exercise, session, true)), None);
-            self.planning_us = 0;
+            (self.planning_us, self.waited_step) = (0, session.step());
         }
     }
 

@@ -87,13 +87,17 @@ impl Attempt {
 }
 
 impl Feedback {
-    /// Describes the attempt at the session's cursor, where playback has stopped with `outcome`.
-    pub(super) fn new(exercise: &Exercise, outcome: Outcome, session: &Session) -> Self {
+    /// Describes the attempt at the session's cursor, where playback has stopped with `outcome`. Without any
+    /// moves, only the effects after `waited_step` are named.
+    pub(super) fn new(exercise: &Exercise, outcome: Outcome, waited_step: u64, session: &Session) -> Self {
         let moves = exercise.moves(session);
         let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
         // An operator sees only the dashboard, and the effects would give away the fault.
-        let effects =
-            if has_summary && !exercise.hides_diagram { main_effects(exercise, session) } else { Vec::new() };
+        let effects = if has_summary && !exercise.hides_diagram {
+            main_effects(exercise, waited_step, session)
+        } else {
+            Vec::new()
+        };
         let summarize = |lang: Lang| {
             let mut sentences = Vec::new();
             if !moves.is_empty() {
@@ -247,12 +251,13 @@ impl Effect {
     }
 }
 
-/// Returns the first and the last note or reply since the first move, except those that were routine before.
-/// Decisions, replies and the step at the cursor take precedence over other notes.
-fn main_effects(exercise: &Exercise, session: &Session) -> Vec<Effect> {
+/// Returns the first and the last note or reply since the first move, or else after `waited_step`, except those
+/// that were routine before. Decisions, replies and the step at the cursor take precedence over other notes.
+fn main_effects(exercise: &Exercise, waited_step: u64, session: &Session) -> Vec<Effect> {
     let run = session.run();
-    let first_us = exercise.moves(session).first().map_or(0, |scheduled| scheduled.time.at_us);
-    let start = run.steps_until(first_us.saturating_sub(1)).max(exercise.start.step);
+    let first = exercise.moves(session).first();
+    let start = first.map_or(waited_step, |first| run.steps_until(first.time.at_us.saturating_sub(1)));
+    let start = start.max(exercise.start.step);
     let mut before: Vec<(NodeId, &str)> = Vec::new();
     run.replay(start.saturating_sub(ROUTINE_STEPS), start, |_, step| {
         let replies = step.body.iter().filter(|_| is_result(step));
