@@ -107,7 +107,7 @@ fn idle_time_names_the_awaited_timer_and_a_tap_pauses_instead_of_skipping() {
 
 #[test]
 fn second_wait_does_not_repeat_the_effects_of_the_first() {
-    let mut page = election_exercise(Environment::default());
+    let mut page = open_exercise("raft", "split-vote", Environment::default());
     play(&mut page, WAIT);
     let first = view(&page).report.summary;
     assert!(first.starts_with("As time passes, "), "{first}");
