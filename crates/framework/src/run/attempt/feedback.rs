@@ -93,7 +93,10 @@ impl Feedback {
         let moves = exercise.moves(session);
         let has_summary = !matches!(outcome, Outcome::Ready | Outcome::Solved | Outcome::Invalid);
         // An operator sees only the dashboard, and the effects would give away the fault.
-        let effects = if has_summary && !exercise.hides_diagram {
+        let names_effects = has_summary && !exercise.hides_diagram;
+        // A lesson's own `miss` says what happened in the terms that the lesson has introduced.
+        let is_explained = outcome == Outcome::Missed && explain_miss(exercise, session, Lang::En).is_some();
+        let effects = if names_effects && !is_explained {
             main_effects(exercise, waited_step, session)
         } else {
             Vec::new()
