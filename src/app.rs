@@ -1,4 +1,4 @@
-//! The root component, which routes between the home page and a lab and owns the language and theme.
+//! The root component, which routes between the pages and owns the language and theme.
 
 use std::rc::Rc;
 
@@ -13,24 +13,21 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::components::diagram::bench::BenchProps;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::history_dialog::HistoryProps;
-use crate::lazy::{ImportSource, PageContext, SharedRun, SharedRunError};
+use crate::lazy::{ImportSource, LazyPage, PageContext, PageProps, SharedRun, SharedRunError};
 use crate::pages::home::HomeProps;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, host, panic_screen, route};
 use crate::state::preferences;
 use crate::{lazy, strings};
 
-/// The URL fragment of the diagram rendering benchmark, and its former name.
-const BENCH_FRAGMENTS: [&str; 2] = ["bench:diagram", "bench:stage"];
-
 /// The page being displayed.
 enum Page {
     Home,
     Lab(SharedRun),
-    Bench,
+    /// Another page, and its fragment.
+    Lazy(LazyPage, String),
 }
 
 /// A message to the root component.
@@ -69,7 +66,9 @@ pub(crate) async fn load_initial_run() -> Option<(Route, SharedRun)> {
     let route = route::current();
     if let Route::Run(spec) = &route {
         panic_screen::set_run_spec(spec);
-        if BENCH_FRAGMENTS.contains(&spec.as_str()) {
+        if let Some(page) = LazyPage::from_fragment(spec)
+            && page.load().await.is_ok()
+        {
             return None;
         }
         if let Some(run) = open_initial(expand_lab_id(spec.clone())).await {
@@ -126,7 +125,7 @@ impl Component for App {
         };
         match &ctx.props().initial_run {
             Some((route, opened)) if route::current() == *route => app.page = Page::Lab(opened.clone()),
-            _ if route::current() == Route::Home && lazy::home_renderer().is_some() => {}
+            _ if app.missing_chunk(&Msg::UrlChanged).is_none() => app.navigate(),
             _ => ctx.link().send_message(Msg::UrlChanged),
         }
         app
@@ -183,9 +182,12 @@ impl Component for App {
                 Some(home) if !host::is_embedded() => home(HomeProps { lang, theme, on_intent, error_card }),
                 _ => error_card,
             },
-            Page::Bench => lazy::bench_renderer()
-                .map(|bench| bench(BenchProps { lang, resolved_theme }))
-                .unwrap_or_default(),
+            Page::Lazy(page, fragment) => {
+                let (fragment, url_writer) = (fragment.clone(), self.url_writer.clone());
+                let props =
+                    PageProps { fragment, lang, theme, resolved_theme, on_intent, error_card, url_writer };
+                page.renderer().map(|render| render(props)).unwrap_or_default()
+            }
             Page::Lab(run) => {
                 let (url_writer, on_show_run) = (self.url_writer.clone(), ctx.link().callback(Msg::ShowRun));
                 run.0.page(PageContext {
@@ -209,7 +211,8 @@ impl Component for App {
             load_chunk(ctx, Chunk::Home, Msg::HomeLoaded);
         }
         let title = match &self.page {
-            Page::Home | Page::Bench => strings::HOME_TITLE.get(self.lang).to_owned(),
+            Page::Lazy(..) => gloo::utils::document().title(),
+            Page::Home => strings::HOME_TITLE.get(self.lang).to_owned(),
             Page::Lab(run) => run.0.title(self.lesson_title.as_deref(), self.lang),
         };
         preferences::apply_to_document(self.lang, self.theme, &title);
@@ -227,7 +230,10 @@ impl App {
                 self.page = Page::Home;
                 panic_screen::set_run_spec("");
             }
-            Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => self.page = Page::Bench,
+            Route::Run(spec) if let Some(page) = LazyPage::from_fragment(&spec) => {
+                self.open_error = None;
+                self.page = Page::Lazy(page, spec);
+            }
             Route::Run(spec) => {
                 if let Some(run) = self.open(expand_lab_id(spec)) {
                     run.0.restore_branches();
@@ -284,8 +290,8 @@ impl App {
     fn missing_chunk(&self, msg: &Msg) -> Option<Chunk> {
         let spec = match msg {
             Msg::UrlChanged => match route::current() {
-                Route::Run(spec) if BENCH_FRAGMENTS.contains(&spec.as_str()) => {
-                    return lazy::bench_renderer().is_none().then_some(Chunk::Bench);
+                Route::Run(spec) if let Some(page) = LazyPage::from_fragment(&spec) => {
+                    return page.renderer().is_none().then_some(Chunk::Page(page));
                 }
                 Route::Run(spec) => expand_lab_id(spec),
                 Route::Home => return lazy::home_renderer().is_none().then_some(Chunk::Home),
@@ -306,7 +312,7 @@ impl App {
 /// A lazily loaded part of the application.
 enum Chunk {
     Home,
-    Bench,
+    Page(LazyPage),
     History,
     Runs,
     Lab(String),
@@ -318,7 +324,7 @@ fn load_chunk(ctx: &Context<App>, chunk: Chunk, msg: Msg) {
     spawn_local(async move {
         let result = match chunk {
             Chunk::Home => lazy::load_home().await,
-            Chunk::Bench => lazy::load_bench().await,
+            Chunk::Page(page) => page.load().await,
             Chunk::History => lazy::load_history().await,
             Chunk::Runs => lazy::load_runs().await.map(drop),
             Chunk::Lab(lab) => catalogue::load_lab(&lab).await.map(drop),

@@ -11,6 +11,8 @@ pub(crate) mod lab_link;
 pub(crate) mod notice;
 pub(crate) mod panels;
 pub(crate) mod playback_controls;
+pub(crate) mod question;
+pub(crate) mod quiz_export;
 pub(crate) mod spacetime;
 pub(crate) mod split_panes;
 pub(crate) mod timeline;

@@ -1,5 +1,4 @@
-//! Lazy loading of the home page, the code that handles runs, the history checker, the benchmark page and
-//! the worker's request handlers.
+//! Lazy loading of the pages, the code that handles runs, the history checker and the worker's request handlers.
 //!
 //! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
@@ -15,15 +14,18 @@ use faultscope_controller::intent::{Intent, ThemeChoice};
 use faultscope_controller::worker::handlers;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
+use faultscope_practice::PracticeLink;
 use faultscope_scene::Theme;
 use wasm_split_helpers::wasm_split;
 use web_sys::{File, FileList};
 use yew::prelude::*;
 
-use crate::components::diagram::bench::{BenchPage, BenchProps};
+use crate::components::diagram::bench::BenchPage;
 use crate::components::error_card::LoadFailure;
 use crate::components::history_dialog::{HistoryDialog, HistoryProps};
+use crate::pages::assignments::AssignmentsPage;
 use crate::pages::home::{Home, HomeProps};
+use crate::pages::practice::PracticePage;
 use crate::platform::route::UrlWriter;
 
 /// A boxed future that need not be `Send`.
@@ -129,14 +131,71 @@ impl ImportFailure {
     }
 }
 
+/// A page with a chunk of its own, which interprets its URL fragment and sets the document's title.
+#[derive(Clone, Copy)]
+pub(crate) enum LazyPage {
+    Bench,
+    Practice,
+    Assignments,
+}
+
+impl LazyPage {
+    /// Returns the page of a fragment without its `#`, or `None` if the fragment should be a run.
+    pub(crate) fn from_fragment(fragment: &str) -> Option<Self> {
+        let prefixes = [
+            ("bench:", Self::Bench),
+            (PracticeLink::PREFIX, Self::Practice),
+            ("assignment", Self::Assignments),
+        ];
+        prefixes.iter().find(|(prefix, _)| fragment.starts_with(prefix)).map(|(_, page)| *page)
+    }
+
+    /// Returns the page's renderer, if it has loaded.
+    pub(crate) fn renderer(self) -> Option<PageRenderer> {
+        PAGES.with(|pages| pages[self as usize].get())
+    }
+
+    /// Loads the page's chunk.
+    ///
+    /// # Errors
+    /// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
+    pub(crate) async fn load(self) -> Result<(), ChunkLoadError> {
+        let renderer = match self {
+            Self::Bench => load_bench_chunk().await,
+            Self::Practice => load_practice_chunk().await,
+            Self::Assignments => load_assignments_chunk().await,
+        }?;
+        PAGES.with(|pages| pages[self as usize].set(Some(renderer)));
+        Ok(())
+    }
+}
+
+/// Properties of a [`LazyPage`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct PageProps {
+    /// The decoded fragment of the latest navigation, without its `#`.
+    pub(crate) fragment: String,
+    pub(crate) lang: Lang,
+    /// The user's theme preference.
+    pub(crate) theme: ThemeChoice,
+    /// The resolved theme in which diagrams are painted.
+    pub(crate) resolved_theme: Theme,
+    /// Receives intents that affect the whole application.
+    pub(crate) on_intent: Callback<Intent>,
+    /// The rendered error card, if any.
+    pub(crate) error_card: Html,
+    /// Keeps the URL in sync with a run.
+    pub(crate) url_writer: Rc<UrlWriter>,
+}
+
 type HomeRenderer = fn(HomeProps) -> Html;
-type BenchRenderer = fn(BenchProps) -> Html;
+type PageRenderer = fn(PageProps) -> Html;
 type HistoryRenderer = fn(HistoryProps) -> Html;
 type RequestHandler = fn(String) -> LocalBoxFuture<String>;
 
 thread_local! {
     static HOME: Cell<Option<HomeRenderer>> = const { Cell::new(None) };
-    static BENCH: Cell<Option<BenchRenderer>> = const { Cell::new(None) };
+    static PAGES: [Cell<Option<PageRenderer>>; 3] = const { [const { Cell::new(None) }; 3] };
     static HISTORY: Cell<Option<HistoryRenderer>> = const { Cell::new(None) };
     static RUN_LOADER: Cell<Option<&'static dyn RunLoader>> = const { Cell::new(None) };
 }
@@ -147,8 +206,18 @@ fn load_home_chunk() -> Result<HomeRenderer, ChunkLoadError> {
 }
 
 #[wasm_split(bench, fallible)]
-fn load_bench_chunk() -> Result<BenchRenderer, ChunkLoadError> {
+fn load_bench_chunk() -> Result<PageRenderer, ChunkLoadError> {
     Ok(|props| html! { <BenchPage ..props /> })
+}
+
+#[wasm_split(practice, fallible)]
+fn load_practice_chunk() -> Result<PageRenderer, ChunkLoadError> {
+    Ok(|props| html! { <PracticePage ..props /> })
+}
+
+#[wasm_split(assignments, fallible)]
+fn load_assignments_chunk() -> Result<PageRenderer, ChunkLoadError> {
+    Ok(|props| html! { <AssignmentsPage ..props /> })
 }
 
 #[wasm_split(history, fallible)]
@@ -184,20 +253,6 @@ pub(crate) async fn load_home() -> Result<(), ChunkLoadError> {
     if home_renderer().is_none() {
         HOME.set(Some(load_home_chunk().await?));
     }
-    Ok(())
-}
-
-/// Returns the benchmark page's renderer, if it has loaded.
-pub(crate) fn bench_renderer() -> Option<BenchRenderer> {
-    BENCH.get()
-}
-
-/// Loads the benchmark page's chunk.
-///
-/// # Errors
-/// Returns [`ChunkLoadError`] if the fetch fails. The call can be retried.
-pub(crate) async fn load_bench() -> Result<(), ChunkLoadError> {
-    BENCH.set(Some(load_bench_chunk().await?));
     Ok(())
 }
 

@@ -1,4 +1,6 @@
-//! The top-level pages: the home page and the lab page.
+//! The top-level pages.
 
+pub(crate) mod assignments;
 pub(crate) mod home;
 pub(crate) mod lab;
+pub(crate) mod practice;

@@ -79,7 +79,8 @@ if (document.documentElement.dataset.embed !== undefined) {
   addEventListener('message', ({ source, data }) => {
     if (source !== parent || parent === window) return;
     if (data?.faultscope === 'visible') setVisible(data.isVisible);
-    if (data?.faultscope === 'picture') post('picture', { svg: globalThis.faultscope_scene_svg() });
+    // Without a picture the frame stays loaded, so a practice question keeps its answer and streak.
+    if (data?.faultscope === 'picture' && globalThis.faultscope_scene_svg) post('picture', { svg: faultscope_scene_svg() });
     if (data?.faultscope === 'preference') dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.value) }));
     if (data?.faultscope === 'command' && isReady) {
       const command = async () => run(String(data.command).replace(/^time (.*)/, (_, time) => `time ${microseconds(time)}`));

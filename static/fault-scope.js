@@ -15,35 +15,47 @@
   const LAB_TITLES = {};
   const STRINGS = {
     en: {
-      play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', retry: 'Try again',
+      play: 'Play', run: 'Interactive simulation', lesson: 'Interactive lesson', practice: 'Practice questions', retry: 'Try again',
       missing: (url) => `Cannot load ${url}. Check that the file is deployed, and that the host allows its scripts.`,
       empty: 'This embed names no run or lesson. Set “run”, “lab” or “lesson-src”.',
       attribute: (line, name) => `line ${line}: unknown attribute “${name}”. If this is a lesson, it lacks a “step” line.`,
+      height: (line, value) => `line ${line}: invalid height “${value}”; expected a number of pixels such as 400`,
       url: (name, value) => `Invalid “${name}”: “${value}”. Use a relative path, or an http:, https: or blob: URL. Only a local page may use file:.`,
     },
     'zh-CN': {
-      play: '播放', run: '交互式模拟', lesson: '交互式课程', retry: '重试',
+      play: '播放', run: '交互式模拟', lesson: '交互式课程', practice: '练习题', retry: '重试',
       missing: (url) => `无法加载 ${url}。请确认文件已部署，且站点允许运行其中的脚本。`,
       empty: '未指定运行或课程。请设置“run”“lab”或“lesson-src”。',
       attribute: (line, name) => `第 ${line} 行：未知属性“${name}”。如果这是课程，则缺少“step”行。`,
+      height: (line, value) => `第 ${line} 行：高度“${value}”无效，应为像素数，例如 400`,
       url: (name, value) => `“${name}”无效：“${value}”。请使用相对路径，或 http:、https:、blob: URL。只有本地页面可以使用 file:。`,
     },
   };
-  // The attributes that a fenced block may also set. `crates/cli/src/markdown.rs` has the same list.
-  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'loop',
-    'caption', 'title', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
+  // The attributes that a fenced block may set, with and without steps. `crates/cli/src/markdown.rs` has the same lists.
+  const DISPLAY_ATTRIBUTES = ['caption', 'poster', 'poster-dark', 'loading', 'height', 'lang', 'theme'];
+  const BLOCK_ATTRIBUTES = ['run', 'lab', 'lesson', 'lesson-src', 'start', 'end', 'speed', 'loop', 'title', ...DISPLAY_ATTRIBUTES];
   const URL_ATTRIBUTES = ['src', 'single', 'lesson-src', 'poster', 'poster-dark'];
   const SOURCE_CHILD = 'pre, script[type="text/faultscope"]';
+  // A slide of reveal.js, which Quarto also uses, or of Marp.
+  const SLIDE = '.reveal .slides section, [data-marpit-svg] section';
+  const MIN_HEIGHT_ON_SLIDE_PX = 160;
+  // On a slide, the player is laid out at a height in this range, and scaled to the space that it has.
+  const [MIN_LAYOUT_HEIGHT_PX, MAX_LAYOUT_HEIGHT_PX] = [400, 640];
   const UNLOAD_DELAY_MS = 3000;
   // The time that a loaded frame has to announce itself. Its message may arrive after the load event.
   const HELLO_TIMEOUT_MS = 1500;
   const STYLE = `
     :host { display: block; margin: 1em 0; contain: layout; }
+    :host([data-on-slide]) { margin: 12px 0; width: 100%; }
     :host([hidden]), ::slotted(pre) { display: none !important; }
     /* Height follows width, with extra space for a lesson, and is the same before and after loading. */
     .viewport { position: relative; width: 100%; aspect-ratio: 4 / 3; min-height: 500px; max-height: 640px; outline: 0; break-inside: avoid; }
     .viewport.lesson { min-height: 640px; }
     .viewport.sized { aspect-ratio: auto; height: var(--height); min-height: 0; max-height: none; }
+    :host([data-on-slide]) .viewport { aspect-ratio: auto; height: var(--room, 400px); min-height: 0; max-height: none; font-size: 20px; overflow: clip; }
+    :host([data-on-slide]) .sized { max-height: var(--height); }
+    :host([data-on-slide]) .viewport > * { width: calc(100% / var(--scale, 1)); height: calc(100% / var(--scale, 1)); scale: var(--scale); transform-origin: 0 0; }
+    :host([data-on-slide]) .caption { font-size: .6em; }
     button { all: unset; cursor: pointer; }
     /* The transition reports any change of text colour. */
     .viewport > * { box-sizing: border-box; position: absolute; inset: 0; width: 100%; height: 100%; transition: color 1ms;
@@ -116,6 +128,55 @@
     ]),
   ].filter(Boolean);
 
+  // Returns the height that a slide has for its content. Lengths on a slide are those before the deck scales it.
+  const availableHeight = (slide) => {
+    const style = getComputedStyle(slide);
+    // A slide of reveal.js grows with its content. The deck has the limit, which may be a percentage.
+    const configured = style.getPropertyValue('--slide-height');
+    const height = configured.endsWith('px') ? parseFloat(configured) : (slide.closest('.slides') ?? slide).clientHeight;
+    // Quarto positions footnotes over the bottom of the slide.
+    const notes = [...slide.children].find((child) => child.matches('aside') && !isInFlow(child) && child.offsetTop > height / 2);
+    return (notes?.offsetTop ?? height - parseFloat(style.paddingBottom)) - parseFloat(style.paddingTop);
+  };
+
+  const isInFlow = (element) => element.offsetHeight > 0 && !/absolute|fixed/.test(getComputedStyle(element).position);
+
+  // Returns an element's children, looking through those without a box of their own, such as Quarto's columns.
+  const childBoxes = (element) => [...element.children]
+    .flatMap((child) => (/^(inline|contents)$/.test(getComputedStyle(child).display) && child.querySelector('div, fault-scope') ? childBoxes(child) : child));
+
+  // Measures a slide's content. Unlike `scrollHeight`, this ignores headers, footers and vertical centring.
+  const contentHeight = (slide) => {
+    const edges = childBoxes(slide).filter(isInFlow).flatMap((child) => {
+      const { marginTop, marginBottom } = getComputedStyle(child);
+      return [child.offsetTop - parseFloat(marginTop), child.offsetTop + Math.max(child.scrollHeight, child.offsetHeight + parseFloat(marginBottom))];
+    });
+    return Math.max(...edges) - Math.min(...edges);
+  };
+
+  // Gives the viewports on a slide the greatest height at which the slide does not overflow, and returns it. A binary
+  // search needs no knowledge of whether they are above or beside each other and the text.
+  const fitViewports = (slide, viewports) => {
+    const measureAt = (height) => {
+      for (const { style } of viewports) style.setProperty('--room', `${height}px`);
+      return contentHeight(slide);
+    };
+    const available = availableHeight(slide);
+    let low = getComputedStyle(slide).overflowY === 'auto' ? MIN_LAYOUT_HEIGHT_PX : MIN_HEIGHT_ON_SLIDE_PX;
+    // Another column may overflow whatever the embeds do.
+    const limit = Math.max(available, measureAt(low));
+    for (let high = available; high - low >= 2;) {
+      const middle = Math.floor((low + high) / 2);
+      if (measureAt(middle) <= limit) low = middle;
+      else high = middle;
+    }
+    measureAt(low);
+    for (const { style, offsetHeight } of viewports) {
+      style.setProperty('--scale', offsetHeight / Math.min(Math.max(offsetHeight, MIN_LAYOUT_HEIGHT_PX), MAX_LAYOUT_HEIGHT_PX) || 1);
+    }
+    return low;
+  };
+
   class FaultScope extends HTMLElement {
     static observedAttributes = [...BLOCK_ATTRIBUTES, 'source', 'src', 'sandbox', 'single', 'load'];
     // The URL of the site's directory, unless an element has `src`.
@@ -144,6 +205,10 @@
       sheet.replaceSync(STYLE);
       root.adoptedStyleSheets = [sheet]; // The page's CSP may forbid style elements.
       root.append(this.#viewport, this.#caption);
+      // Outside the shadow root, a slide show cannot see that these keys press a button, and would turn the page.
+      this.#viewport.addEventListener('keydown', (event) => {
+        if (event.target.matches('button') && [' ', 'Enter'].includes(event.key)) event.stopPropagation();
+      });
     }
 
     // No method may have the name of an attribute: React and Vue would overwrite it with the attribute's value.
@@ -186,6 +251,7 @@
       addEventListener('message', (event) => this.#onMessage(event), { signal });
       this.#watchPage(signal);
       this.#configure();
+      this.#watchSlide(signal);
     }
 
     disconnectedCallback() {
@@ -208,7 +274,7 @@
       const height = Number.parseInt(options.height, 10);
       this.#viewport.style.setProperty('--height', `${height}px`);
       this.#viewport.classList.toggle('sized', height > 0);
-      this.#viewport.classList.toggle('lesson', this.#isLesson());
+      this.#viewport.classList.toggle('lesson', this.#kind() !== 'run');
       this.#caption.textContent = options.caption ?? '';
       const hasCaption = (node) => !node.matches?.(SOURCE_CHILD) && node.nodeType !== Node.COMMENT_NODE && node.textContent.trim();
       // White space between the tags would suppress the slot's fallback content.
@@ -230,13 +296,26 @@
       const names = FaultScope.observedAttributes.filter((name) => this.hasAttribute(name));
       const options = Object.fromEntries(names.map((name) => [name, this.getAttribute(name)]));
       const source = dedent(options.source ?? this.querySelector(SOURCE_CHILD)?.textContent ?? '');
-      if (/^step\s*$/m.test(source)) return { ...options, lessonText: source };
+      const set = (name, value, index) => {
+        if (name === 'height' && !/^[1-9]\d*(px)?$/.test(value)) options.invalid ??= ['height', index + 1, value];
+        else options[name] = value;
+      };
+      if (/^step\s*$/m.test(source)) {
+        // An attribute leaves a blank line, so that errors in the lesson keep their line numbers.
+        const lessonText = source.split('\n').map((line, index) => {
+          const [, name, value] = /^(\S*)\s*(.*)/.exec(line.trimEnd());
+          if (!DISPLAY_ATTRIBUTES.includes(name)) return line;
+          set(name, value, index);
+          return '';
+        }).join('\n');
+        return { ...options, lessonText };
+      }
       const lines = source.split('\n').map((line) => line.trim());
       const first = lines.findIndex((line) => line && !line.startsWith('# '));
       lines.forEach((line, index) => {
         const [, name, value] = /^(\S*)\s*(.*)/.exec(line);
         if (!line || line.startsWith('# ')) return;
-        if (BLOCK_ATTRIBUTES.includes(name)) options[name] = value;
+        if (BLOCK_ATTRIBUTES.includes(name)) set(name, value, index);
         else if (index === first && !value) options.run = name;
         else options.invalid ??= ['attribute', index + 1, name];
       });
@@ -249,9 +328,11 @@
       return key && this.#strings()[key](...values);
     }
 
-    #isLesson() {
+    // Returns what the element shows, as a key of STRINGS.
+    #kind() {
       const { lessonText, lesson, run } = this.#options;
-      return Boolean(lessonText || lesson || this.#lessonUrl() || run?.includes('lesson='));
+      if (lessonText || lesson || this.#lessonUrl() || run?.includes('lesson=')) return 'lesson';
+      return run?.includes('practice:') ? 'practice' : 'run';
     }
 
     #lessonUrl() {
@@ -301,7 +382,7 @@
       card.dataset.theme = theme;
       card.setAttribute('aria-label', `${strings.play}: ${title}`);
       card.querySelector('b').textContent = title;
-      card.querySelector('span').textContent = [title !== lab && lab, this.#isLesson() ? strings.lesson : strings.run].filter(Boolean).join(' · ');
+      card.querySelector('span').textContent = [title !== lab && lab, strings[this.#kind()]].filter(Boolean).join(' · ');
       const poster = this.#snapshotUrl || (theme === 'dark' && this.#options['poster-dark']) || this.#options.poster;
       if (card.dataset.poster === (poster ?? '')) return;
       card.dataset.poster = poster ?? '';
@@ -471,7 +552,9 @@
       if (!player.isReady) Object.assign(player, { isReady: true, preferences: undefined });
       this.#syncPreferences();
       player.resolve();
-      const emit = (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail, bubbles: true, composed: true }));
+      // reveal.js and its plugins would mistake `ready` for the deck's own event.
+      const bubbles = (type) => type !== 'ready' || !this.closest('.reveal');
+      const emit = (type, detail) => this.dispatchEvent(new CustomEvent(type, { detail, bubbles: bubbles(type), composed: true }));
       const { lesson } = state;
       if (!before) emit('ready');
       if (state.paused !== (before?.paused ?? true)) emit(state.paused ? 'pause' : 'play');
@@ -504,6 +587,8 @@
     #syncVisibility() {
       const [player, isVisible] = [this.#player, this.#isVisible()];
       const { loading = SCRIPT?.dataset.loading, load } = this.#options;
+      // A slide that was left must not keep the keyboard.
+      if (!isVisible && this.shadowRoot.activeElement && this.closest(SLIDE)) this.shadowRoot.activeElement.blur();
       if (!player) {
         const isWanted = this.#snapshotUrl || loading === 'lazy' || load === 'view';
         if (isVisible && isWanted && this.#viewport.querySelector('button.card')) this.#load();
@@ -519,6 +604,26 @@
       } else if (player.isReady && player.commands.size === 0) {
         this.#unloadTimer ??= setTimeout(() => this.#post('picture'), UNLOAD_DELAY_MS);
       }
+    }
+
+    // Fits the element to its slide, if any, whenever the slide is displayed or its content changes size.
+    #watchSlide(signal) {
+      const slide = this.closest(SLIDE);
+      if (!this.toggleAttribute('data-on-slide', Boolean(slide))) return;
+      let height;
+      const fit = () => {
+        if (!this.offsetWidth) return;
+        const embeds = [...slide.querySelectorAll('fault-scope')].filter((embed) => #viewport in embed);
+        const before = height;
+        height = fitViewports(slide, embeds.map((embed) => embed.#viewport));
+        // This makes reveal.js centre the slide again.
+        if (height !== before) dispatchEvent(new Event('resize'));
+      };
+      // Resizing an observed element within the callback is reported as an error.
+      const observer = new ResizeObserver(() => requestAnimationFrame(fit));
+      for (const node of [this, slide.closest('.slides') ?? slide, ...childBoxes(slide)]) observer.observe(node);
+      signal.addEventListener('abort', () => observer.disconnect());
+      fit();
     }
 
     // Watches for changes of theme, language and visibility. However a page switches themes, its text colour changes.
@@ -580,7 +685,7 @@
     #labTitle() {
       const { lessonText, run, lab } = this.#options;
       const spec = lessonText?.match(/^run\s+(\S+)/m)?.[1] ?? (run || lab || '');
-      const id = spec.slice(spec.indexOf('#') + 1).split(':')[0].trim();
+      const id = spec.slice(spec.indexOf('#') + 1).replace('practice:', '').split(/[:/]/)[0].trim();
       return Object.hasOwn(LAB_TITLES, id) ? LAB_TITLES[id][this.#language() === 'en' ? 0 : 1] : undefined;
     }
 
@@ -596,7 +701,14 @@
 
   // Fenced blocks. A framework may own the block, so it is hidden rather than removed.
   const BLOCKS = '.language-faultscope, .highlight-faultscope, pre.faultscope, code.faultscope, [data-language=faultscope], pre[lang=faultscope]';
+  // The boxes that Marp, Pandoc and Quarto draw around code.
+  const WRAPPERS = 'pre, marp-pre, div.sourceCode, .code-copy-outer-scaffold, .code-with-filename';
   const embeds = new Map();
+
+  const withWrappers = (block) => {
+    const wrapper = block.parentElement.closest(WRAPPERS);
+    return wrapper ? withWrappers(wrapper) : block;
+  };
 
   const blockText = (block) => {
     const code = (block.querySelector('code') ?? block.querySelector('.code pre') ?? block.querySelector('pre') ?? block).cloneNode(true);
@@ -615,7 +727,7 @@
       || (globalThis.__VP_SITE_DATA__ && !document.getElementById('app')?.__vue_app__);
     if (isHydrating || document.readyState === 'loading') return;
     const outermost = [...document.querySelectorAll(BLOCKS)].filter((block) => !block.parentElement.closest(`${BLOCKS}, fault-scope`));
-    const blocks = new Set(outermost.map((block) => block.closest('pre') ?? block));
+    const blocks = new Set(outermost.map(withWrappers));
     for (const [block, embed] of embeds) {
       if (blocks.has(block)) continue;
       embed.remove();

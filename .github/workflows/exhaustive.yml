@@ -19,6 +19,9 @@ jobs:
       - uses: taiki-e/install-action@v2
         with:
           tool: trunk@0.21.14,cargo-deny@0.19.0,mdbook@0.5.2
+      - uses: quarto-dev/quarto-actions/setup@v2
+        with:
+          version: 1.9.38
       # The runner image has Node, Python, Firefox and geckodriver.
       - name: Install WebKit
         run: sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth dbus-x11

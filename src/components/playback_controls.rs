@@ -4,11 +4,14 @@ use std::rc::Rc;
 
 use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
+use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::components::icons::icon;
 use crate::components::timeline::Playhead;
 use crate::strings;
 
@@ -190,4 +193,14 @@ fn stop_button(
     let name = name.get(props.lang);
     let label = strings::RUN_TO_NEXT.fill(props.lang, &[("what", name)]);
     html! { <button type="button" data-stop={id} aria-label={label} {onclick}>{ name }</button> }
+}
+
+/// Renders the badge that a diagram shows during an accelerated passage.
+pub(crate) fn fast_forward_badge(passage: FastForward, lang: Lang) -> Html {
+    html! {
+        <p class="fast-forward">
+            { icon(Icon::Play) }{ icon(Icon::Play) }
+            { passage.count_label().unwrap_or_else(|| strings::FAST_FORWARD.get(lang).to_owned()) }
+        </p>
+    }
 }

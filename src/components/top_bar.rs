@@ -14,6 +14,7 @@ use crate::components::icons::icon;
 use crate::components::panels::variants::{correctness_icon, split_by_correctness, variant_item};
 use crate::components::panels::{Menu, legend_sheet};
 use crate::components::view_switch::view_switch;
+use crate::platform::lab_views;
 use crate::strings;
 
 /// The inputs of [`top_bar`].
@@ -165,6 +166,16 @@ fn correct_count_label(count: usize, lang: Lang) -> String {
     strings::CORRECT_COUNT.fill(lang, &[("count", &count.to_string())])
 }
 
+fn views(props: &TopBarProps) -> Html {
+    let (handle, on_intent) = (props.handle.clone(), props.on_intent.clone());
+    let has_practice = handle.read().variant().coding_task().is_none();
+    let on_select = Callback::from(move |view| match view {
+        Some(view) => on_intent.emit(Intent::SetViewMode(view)),
+        None => lab_views::open_practice(&handle.read()),
+    });
+    view_switch(Some(props.view_mode), has_practice, props.lang, &on_select)
+}
+
 fn page_controls(props: &TopBarProps) -> Html {
     let lang = props.lang;
     let open = |overlay| props.on_intent.reform(move |_: MouseEvent| Intent::Overlay(Some(overlay)));
@@ -203,7 +214,7 @@ fn page_controls(props: &TopBarProps) -> Html {
     html! {
         <div class="toolbar">
             if props.has_legend { { legend_sheet::open_button(lang, &props.on_intent) } }
-            { view_switch(props.view_mode, lang, &props.on_intent) }
+            { views(props) }
             <div class="toolbar-wide">
                 { settings() }{ compare() }{ language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }{ presentation() }{ shortcuts() }
             </div>
@@ -216,7 +227,7 @@ fn page_controls(props: &TopBarProps) -> Html {
                         <i class="icon legend-icon" aria-hidden="true">{ "?" }</i><span>{ strings::LEGEND_TITLE.get(lang) }</span>
                     </button>
                 }
-                { shortcuts() }{ view_switch(props.view_mode, lang, &props.on_intent) }
+                { shortcuts() }{ views(props) }
                 { language_switch(lang, &props.on_intent) }{ theme_switch(props.theme, lang, &props.on_intent) }
             </Menu>
         </div>

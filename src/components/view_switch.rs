@@ -7,19 +7,26 @@ use yew::prelude::*;
 
 use crate::strings;
 
-const VIEWS: [(ViewMode, &str, LocalizedText); 3] = [
-    (ViewMode::Learn, "learn", strings::VIEW_LEARN),
-    (ViewMode::Play, "play", strings::VIEW_PLAY),
-    (ViewMode::Inspect, "inspect", strings::VIEW_INSPECT),
+const VIEWS: [(Option<ViewMode>, &str, LocalizedText); 4] = [
+    (Some(ViewMode::Learn), "learn", strings::VIEW_LEARN),
+    (None, "practice", strings::VIEW_PRACTICE),
+    (Some(ViewMode::Play), "play", strings::VIEW_PLAY),
+    (Some(ViewMode::Inspect), "inspect", strings::VIEW_INSPECT),
 ];
 
-/// Renders the *Learn*, *Play* and *Inspect* buttons.
-pub(crate) fn view_switch(current: ViewMode, lang: Lang, on_intent: &Callback<Intent>) -> Html {
-    let button = |&(view, id, title): &(ViewMode, &'static str, LocalizedText)| {
-        let onclick = on_intent.reform(move |_: MouseEvent| Intent::SetViewMode(view));
+/// Renders a button for each view. `None` stands for *Practice*, which is not a mode of the lab page.
+pub(crate) fn view_switch(
+    current: Option<ViewMode>,
+    has_practice: bool,
+    lang: Lang,
+    on_select: &Callback<Option<ViewMode>>,
+) -> Html {
+    let views = VIEWS.iter().filter(|(view, ..)| has_practice || view.is_some());
+    let button = |&(view, id, title): &(Option<ViewMode>, &'static str, LocalizedText)| {
+        let onclick = on_select.reform(move |_: MouseEvent| view);
         html! { <button type="button" data-view={id} aria-pressed={(view == current).to_string()} {onclick}>{ title.get(lang) }</button> }
     };
-    html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for VIEWS.iter().map(button) }</div> }
+    html! { <div class="view-switch" role="group" aria-label={strings::VIEW_SWITCH.get(lang)}>{ for views.map(button) }</div> }
 }
 
 /// Renders an exit button for when the view switch is not visible. In presentation mode it returns to

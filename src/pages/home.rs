@@ -106,7 +106,10 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         <h1>{ "Faultscope" }</h1>
                         <p>{ strings::TAGLINE.get(lang) }</p>
                     </div>
-                    <nav class="site-links">{ if has_static_pages() { site_links(lang) } else { coding_link(lang) } }</nav>
+                    <nav class="site-links">
+                        { if has_static_pages() { site_links(lang) } else { coding_link(lang) } }
+                        { assignments_link(lang) }
+                    </nav>
                 </div>
                 { featured_runs(lang, props.theme) }
                 <search class={classes!("search-box", is_searching.then_some("searching"))} ref={search_area}>
@@ -130,6 +133,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                         </header>
                         <OpenRun {lang} on_intent={props.on_intent.clone()} />
                         <div class="check-history">{ history_picker(lang, &props.on_intent) }</div>
+                        <div class="check-history">{ assignments_link(lang) }<span class="help">{ strings::ASSIGNMENTS_HELP.get(lang) }</span></div>
                     </section>
                 </div>
                 <footer class="footer">
@@ -152,6 +156,10 @@ fn site_links(lang: Lang) -> Html {
             <a class="btn" href="./tutorials.html">{ strings::COMMON_MISTAKES.get(lang) }</a>
         </>
     }
+}
+
+fn assignments_link(lang: Lang) -> Html {
+    html! { <a class="btn" href="#assignments">{ strings::ASSIGNMENTS.get(lang) }</a> }
 }
 
 fn coding_link(lang: Lang) -> Html {

@@ -16,11 +16,13 @@ use std::rc::Rc;
 use diagrams::Diagrams;
 use embedded::{EmbedHost, ScriptApi};
 use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::lesson::LessonState;
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::{Controller, Environment, Input};
 use faultscope_framework::lab::appearance::ScreenClass;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::attempt::AttemptState;
 use faultscope_scene::Theme;
 use gloo::render::AnimationFrame;
 use gloo::timers::callback::Timeout;
@@ -31,7 +33,7 @@ use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
 use crate::components::timeline::Playhead;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, host, route};
+use crate::platform::{embed, host, lab_views, route};
 use crate::state::progress;
 
 /// Properties of [`LabPage`].
@@ -52,6 +54,17 @@ pub(crate) struct LabPageProps {
     pub(crate) on_show_run: Callback<SessionHandle>,
     /// The error card for a run that failed to open, if any.
     pub(crate) error_card: Html,
+    /// Receives the lesson and the run after each change, if the lab is part of another page. The URL is then left to
+    /// that page.
+    #[prop_or_default]
+    pub(crate) observer: Option<Callback<LabState>>,
+}
+
+/// What the lab page reports to its observer.
+pub(crate) struct LabState {
+    pub(crate) lesson: LessonState,
+    pub(crate) exercise: Option<AttemptState>,
+    pub(crate) run: SessionHandle,
 }
 
 /// A message to the lab page.
@@ -116,6 +129,9 @@ impl Component for LabPage {
             window_listeners: None,
         };
         page.perform(ctx, effects);
+        if let Some(view) = lab_views::take_requested_view() {
+            page.send(ctx, Input::Intent(Intent::SetViewMode(view)));
+        }
         split_panes::apply_stored_sizes();
         page
     }

@@ -44,3 +44,11 @@ pub(crate) fn listen(window: &Window, on_intent: Callback<Intent>) -> EventListe
         }
     })
 }
+
+/// Listens for the host page's commands. Each must be answered with `host::finish_command`.
+pub(crate) fn listen_for_commands(on_command: Callback<String>) -> EventListener {
+    EventListener::new(&gloo::utils::window(), "faultscope-command", move |event| {
+        let command = Reflect::get(event, &"detail".into()).ok().and_then(|detail| detail.as_string());
+        on_command.emit(command.unwrap_or_default());
+    })
+}

@@ -22,7 +22,7 @@ pub(crate) fn set(element: Option<HtmlElement>) {
 }
 
 /// Returns whether this page is in a frame and the focus is outside it.
-fn is_in_host_page() -> bool {
+pub(crate) fn is_in_host_page() -> bool {
     let Some(window) = web_sys::window() else { return false };
     let is_frame = window.parent().ok().flatten().is_some_and(|parent| parent != window);
     is_frame && window.document().is_some_and(|document| document.has_focus() == Ok(false))

@@ -19,9 +19,18 @@ pub(crate) fn get_item(key: &'static str) -> Option<String> {
 
 /// Stores a value under `key`.
 pub(crate) fn set_item(key: &'static str, value: String) {
-    // If storage is unavailable or full, the in-memory copy still lasts for this visit.
-    let _ = local_storage().map(|storage| storage.set_item(key, &value));
-    IN_MEMORY.with_borrow_mut(|items| items.insert(key, value));
+    let is_stored = local_storage().is_some_and(|storage| storage.set_item(key, &value).is_ok());
+    // If storage is unavailable or full, a copy lasts for this visit. Otherwise it would hide other tabs' changes.
+    IN_MEMORY.with_borrow_mut(|items| {
+        if !is_stored || items.get(key).is_some() {
+            items.insert(key, value);
+        }
+    });
+}
+
+/// Returns whether every value stored under `key` during this visit has reached the device.
+pub(crate) fn is_persistent(key: &'static str) -> bool {
+    IN_MEMORY.with_borrow(|items| items.get(key).is_none())
 }
 
 /// Returns `localStorage`, unless a sandbox or the user blocks it, or the page is embedded and must store

@@ -1,11 +1,13 @@
-//! Stores the completed lessons and the preferred view. The data never leaves the device.
+//! Stores the completed lessons, the practice streaks and the preferred view. The data never leaves the device.
 
+use faultscope_controller::practice::Streaks;
 use faultscope_controller::progress::CompletedLessons;
 use faultscope_framework::lab::Lab;
 
 use crate::platform::storage;
 
 const LESSONS_KEY: &str = "faultscope.stories";
+const STREAKS_KEY: &str = "faultscope.streaks";
 const INSPECT_KEY: &str = "faultscope.whole";
 
 /// Returns the lessons that the user has completed.
@@ -17,8 +19,23 @@ pub(crate) fn completed_lessons() -> CompletedLessons {
 pub(crate) fn mark_completed(lab: &Lab, lesson: &str) {
     let mut completed = completed_lessons();
     if completed.insert(lab, lesson) {
-        storage::set_item(LESSONS_KEY, completed.0);
+        store_completed(completed);
     }
+}
+
+/// Replaces the lessons that the user has completed.
+pub(crate) fn store_completed(completed: CompletedLessons) {
+    storage::set_item(LESSONS_KEY, completed.0);
+}
+
+/// Returns the user's progress in the practice skills.
+pub(crate) fn streaks() -> Streaks {
+    Streaks::parse(&storage::get_item(STREAKS_KEY).unwrap_or_default())
+}
+
+/// Replaces the user's progress in the practice skills.
+pub(crate) fn store_streaks(streaks: &Streaks) {
+    storage::set_item(STREAKS_KEY, streaks.to_string());
 }
 
 /// Returns whether labs should open in the *Inspect* view.

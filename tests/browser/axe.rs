@@ -17,6 +17,7 @@ use super::lab_page::{
 
 checks![
     Once(editor_has_no_violations),
+    Once(practice_has_no_violations),
     Once(home_page_has_no_violations),
     Once(static_pages_have_no_violations),
     Once(labs_have_no_violations),
@@ -40,10 +41,10 @@ const SHEET_SHORTCUTS: [(&str, &str); 6] = [
 ];
 
 /// A page with axe injected, and the violations found so far.
-struct Audit {
-    page: Page,
+pub(super) struct Audit {
+    pub(super) page: Page,
     view_label: String,
-    violations: Vec<String>,
+    pub(super) violations: Vec<String>,
 }
 
 impl Audit {
@@ -52,14 +53,14 @@ impl Audit {
         Self::new(Page::open(url_suffix, view), view)
     }
 
-    fn new(mut page: Page, view: View) -> Self {
+    pub(super) fn new(mut page: Page, view: View) -> Self {
         page.eval(&format!("{}; true", axe_source()));
         let view_label = format!("{} {} {}", view.width, view.theme.css_value(), view.language.tag());
         Self { page, view_label, violations: Vec::new() }
     }
 
     /// Audits the page and records violations under the label `state`.
-    fn check(&mut self, state: &str) {
+    pub(super) fn check(&mut self, state: &str) {
         // Wait for fade-ins, which would fail the contrast check. Skip scroll-driven animations, which never
         // finish.
         self.page.eval(
@@ -78,7 +79,7 @@ impl Audit {
     }
 
     #[track_caller]
-    fn finish(self) -> Vec<String> {
+    pub(super) fn finish(self) -> Vec<String> {
         self.page.finish();
         self.violations
     }
@@ -119,7 +120,7 @@ fn views_at_width(width: u32) -> impl Iterator<Item = View> {
 }
 
 #[track_caller]
-fn assert_no_violations(violations: &[String]) {
+pub(super) fn assert_no_violations(violations: &[String]) {
     assert!(violations.is_empty(), "\n{}\n", violations.join("\n"));
 }
 
@@ -132,6 +133,20 @@ fn editor_has_no_violations() {
         audit.page.wait_for("document.querySelector('.bug-search .found')");
         audit.page.click(".code-api summary");
         audit.check("editor");
+        violations.extend(audit.finish());
+    }
+    assert_no_violations(&violations);
+}
+
+fn practice_has_no_violations() {
+    let mut violations = Vec::new();
+    for view in views_at_width(1280).take(1).chain(views_at_width(390).skip(1)) {
+        let mut audit = Audit::open("#practice:ring/join/1", view);
+        audit.page.wait_for("document.querySelector('.figure-choice')");
+        for control in [".figure-choice button", ".question-check", ".question-watch"] {
+            audit.page.click(control);
+            audit.check(control);
+        }
         violations.extend(audit.finish());
     }
     assert_no_violations(&violations);

@@ -1,9 +1,11 @@
-//! Benchmarks of simulation, seeking and playback in the browser. Only the results are asserted. The exhaustive
+//! Benchmarks of simulation, seeking, playback and grading in the browser. Only the results are asserted. The exhaustive
 //! tier repeats them, and prints the measured times.
 
+use faultscope_assignment::Place;
 use faultscope_labs::bench::{Workload, seek_positions};
 use serde_json::{Value, json};
 
+use super::assignments::{TOTALS_JS, assignment, completed, drop_js};
 use super::harness::{Page, View, checks, is_exhaustive};
 use super::lab_page::{now_us, wait_for_lab};
 use super::onboarding::FIRST_VISIT_JS;
@@ -11,6 +13,7 @@ use super::onboarding::FIRST_VISIT_JS;
 checks![
     Once(throughput_benchmark_matches_native),
     Once(seek_benchmark_reaches_requested_steps),
+    Once(grading_time_of_a_class),
     Once(frame_time_of_every_lab)
 ];
 
@@ -23,6 +26,9 @@ const SEEK_RUN_STEPS: u64 = 1_000_000;
 
 /// The budget for a frame's script time in a lab's opening scenario, in milliseconds.
 const FRAME_BUDGET_MS: f64 = 2.0;
+
+/// The budget for grading 200 hand-ins of 20 questions, in seconds.
+const GRADING_BUDGET_SECONDS: f64 = 10.0;
 
 /// A script that makes the harness's frames of 50 ms look like those of a 60 Hz display, so that each does as much
 /// work as it would there. `timeFrames(count)` returns the duration of each, including the renders that it causes.
@@ -70,6 +76,36 @@ fn frame_time_of_every_lab() {
         );
         page.finish();
     }
+}
+
+/// Measures from the drop to the finished table. The hand-ins are written natively, so full marks also show that both
+/// platforms generate the same questions.
+fn grading_time_of_a_class() {
+    let set = assignment(&[
+        "skill.raft.votes.2",
+        "skill.raft.committed.2",
+        "skill.raft.next-leader.2",
+        "skill.raft.append-entries.2",
+        "skill.ring.owner.2",
+        "skill.ring.join.2",
+        "skill.ring.replicas.2",
+        "skill.commit.restart.2",
+        "skill.commit.blocked.2",
+        "skill.commit.cost.2",
+    ]);
+    let count = if is_exhaustive() { 200 } else { 2 };
+    let names = Vec::from_iter((0..count).map(|number| format!("Student {number:03}")));
+    let files = Vec::from_iter(names.iter().map(|name| completed(&set, name).to_file()));
+    let mut page = Page::open(&format!("#{}", Place::teacher(&set, &[])), View::DESKTOP);
+    page.wait_for("document.querySelector('.hand-in-drop')");
+    page.eval(&format!("window.startMs = performance.now(), {}", drop_js(&files)));
+    page.wait_for("document.querySelector('.grade-table')");
+    let seconds = page.eval("(performance.now() - startMs) / 1000").as_f64().unwrap();
+    assert_eq!(page.eval(TOTALS_JS), Value::from_iter(names.iter().map(|name| format!("{name} 20"))));
+    println!(
+        "{count} hand-ins of 20 questions in {seconds:.1} s: the budget for 200 is {GRADING_BUDGET_SECONDS} s"
+    );
+    page.finish();
 }
 
 fn throughput_benchmark_matches_native() {

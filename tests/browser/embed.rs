@@ -13,6 +13,7 @@ checks![
     Once(wheel_over_embed_scrolls_host_page),
     Once(host_keeps_shortcuts_until_embed_is_focused),
     Once(escape_and_paging_keys_return_to_the_host),
+    Once(lesson_block_fits_a_scaled_slide),
     Once(late_loading_does_not_steal_focus),
     Once(theme_and_language_follow_host_page),
     Once(sandboxed_iframe_plays),
@@ -164,6 +165,7 @@ fn embedded_lesson_opens_immediately() {
     click_card(&mut page, "#lesson");
     wait_for_run(&mut page, "#lesson");
     page.wait_for("inside('#lesson').querySelector('.lesson .lesson-nav .primary')");
+    assert_eq!(page.eval("inside('#lesson').body.innerText.includes('its own run')"), false);
     let before = page.eval("history.length");
     page.wait_for("inside('#lesson').querySelector('.lesson:not(.animating) .narration')");
     page.eval("inside('#lesson').querySelector('.lesson .lesson-nav .primary').click(), true");
@@ -233,6 +235,27 @@ fn escape_and_paging_keys_return_to_the_host() {
     page.wait_for("!inside('fault-scope').hasFocus()");
     page.key("ArrowLeft");
     page.wait_for("location.hash === '#elections'");
+    page.finish();
+}
+
+fn lesson_block_fits_a_scaled_slide() {
+    let deck = "<div class=reveal><div class=slides style='height: 500px; scale: 0.8'><section>
+        <h2 id=heading style='height: 176px; margin: 0'></h2><div class=sourceCode style='padding: 9px'>
+        <pre class=faultscope>run raft:basic;r1;s42\nheight 420\nstep\n  until time >= 1ms\n  text: A</pre></div>
+        </section></div></div>
+        <script>var seen = []; for (const type of ['keydown', 'ready']) addEventListener(type, () => seen.push(type))</script>";
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open_html(deck, View::DESKTOP);
+    page.eval("window.player = document.querySelector('fault-scope'), cardOf('fault-scope').focus(), true");
+    // The slide, less the heading and two margins.
+    page.wait_for("player.offsetHeight === 300");
+    page.key("Enter");
+    page.wait_for("player.lessonStep === 1");
+    assert_eq!(page.eval("[seen, frameOf('fault-scope').offsetHeight]"), json!([[], 400]));
+    page.eval("heading.style.height = '10px'");
+    page.wait_for("player.offsetHeight === 420");
+    page.eval("heading.parentElement.style.opacity = 0");
+    page.wait_for("document.hasFocus() && !inside('fault-scope')?.hasFocus()");
     page.finish();
 }
 

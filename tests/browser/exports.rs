@@ -24,7 +24,7 @@ checks![
 ];
 
 /// A script that captures downloads instead of saving them.
-const CAPTURE_DOWNLOADS_JS: &str = "(() => {
+pub(super) const CAPTURE_DOWNLOADS_JS: &str = "(() => {
     window.blobs = [];
     const create = URL.createObjectURL.bind(URL);
     URL.createObjectURL = blob => { window.blobs.push(blob); return create(blob); };
@@ -33,7 +33,7 @@ const CAPTURE_DOWNLOADS_JS: &str = "(() => {
 })()";
 
 /// Clicks an export button and returns the file's name and contents.
-fn download(page: &mut Page, export: &str) -> (String, String) {
+pub(crate) fn download(page: &mut Page, export: &str) -> (String, String) {
     page.eval("window.blobs.length = 0, true");
     page.click(&format!("[data-export={export}]"));
     page.wait_for("window.blobs.length === 1");

@@ -9,6 +9,7 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a test failure")]
 
 mod accessibility;
+mod assignments;
 mod axe;
 mod benchmarks;
 mod compare;
@@ -29,6 +30,7 @@ mod home;
 mod keyboard;
 mod lab_page;
 mod lazy_loading;
+mod learning_platforms;
 mod legend;
 mod lessons;
 mod main_paths;
@@ -42,6 +44,7 @@ mod panels;
 mod phone;
 mod playback;
 mod playground;
+mod practice;
 mod responsive;
 mod screen_reader;
 mod selftest;
@@ -67,6 +70,7 @@ fn main() -> std::process::ExitCode {
         main_paths::CHECKS,
         accessibility::CHECKS,
         time_travel::CHECKS,
+        assignments::CHECKS,
         compare::CHECKS,
         controls::CHECKS,
         diagram::CHECKS,
@@ -83,6 +87,7 @@ fn main() -> std::process::ExitCode {
         home::CHECKS,
         keyboard::CHECKS,
         lazy_loading::CHECKS,
+        learning_platforms::CHECKS,
         legend::CHECKS,
         lessons::CHECKS,
         malformed_links::CHECKS,
@@ -93,6 +98,7 @@ fn main() -> std::process::ExitCode {
         phone::CHECKS,
         playback::CHECKS,
         playground::CHECKS,
+        practice::CHECKS,
         network_policy::CHECKS,
         responsive::CHECKS,
         screen_reader::CHECKS,

@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 
 import { TIMEOUT_MS, freePort, run, withServer } from './processes.mjs';
+import { SCREENS, checkDeck } from './slides.mjs';
 
 const { CHROME, FAULTSCOPE_EXAMPLES, FAULTSCOPE_NPM_TARBALL, FAULTSCOPE_SITE_ARCHIVE, FAULTSCOPE_WHEEL } = process.env;
 // The folder OUTPUT is served at SITE_URL, under a sub-path.
@@ -27,6 +28,7 @@ const pipInstall = (...args) => [
 
 // `links` lead from the home page to nested pages. `serve` starts the development server, which serves at `servePath`.
 // Generators with client-side navigation have `isRouterReady`, which runs in the page.
+// `deck` is the path of a slide show.
 const GENERATORS = {
   mkdocs: {
     install: pipInstall('-r', 'requirements.txt'),
@@ -61,6 +63,23 @@ const GENERATORS = {
     build: ['npx', 'docusaurus', 'build', '--out-dir', OUTPUT],
     serve: (port) => ['npx', 'docusaurus', 'start', '--no-open', '--host', '127.0.0.1', '--port', port],
     isRouterReady: () => document.documentElement.dataset.hasHydrated === 'true',
+  },
+  quarto: {
+    install: [['python3', '-m', 'zipfile', '--extract', FAULTSCOPE_SITE_ARCHIVE, '.']],
+    build: ['quarto', 'render', '--output-dir', OUTPUT],
+    deck: 'guide/slides.html',
+  },
+  revealjs: {
+    install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', 'faultscope']],
+    build: ['cp', '-R', '.', OUTPUT],
+    links: [],
+    deck: 'index.html',
+  },
+  marp: {
+    install: [NPM_INSTALL, ['npx', 'faultscope', 'copy', join(OUTPUT, 'faultscope')]],
+    build: ['npx', 'marp', '--html', 'slides.md', '--output', join(OUTPUT, 'index.html')],
+    links: [],
+    deck: 'index.html',
   },
 };
 
@@ -150,6 +169,11 @@ for (const [name, generator] of Object.entries(GENERATORS)) {
       assert.doesNotMatch(log, /language.*faultscope/i);
       await checkSite(SITE_URL, generator);
     });
+
+    for (const screen of generator.deck ? SCREENS : []) {
+      const check = () => withPage(SITE_URL + generator.deck, (page) => checkDeck(page, screen));
+      await t.test(`slides at ${screen.width}x${screen.height}`, check);
+    }
 
     if (generator.serve) {
       await t.test('development server', async () => {

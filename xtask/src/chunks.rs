@@ -34,14 +34,30 @@ const LOADER_MODULE: &str = "./__wasm_split.js";
 const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 10] =
-    ["home", "previews", "runs", "panels", "sheets", "editor", "history", "worker", "embed", "bench"];
+const UI_CHUNKS: [&str; 12] = [
+    "home",
+    "previews",
+    "runs",
+    "panels",
+    "sheets",
+    "editor",
+    "history",
+    "worker",
+    "embed",
+    "bench",
+    "practice",
+    "assignments",
+];
 /// UI chunks that the shell preloads, depending on the URL, before the app starts.
 const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
 const SELF_CONTAINED_CHUNKS: [&str; 3] = ["home", "previews", "embed"];
+
+/// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
+/// have their own copy of other shared code.
+const QUESTION_CHUNKS: [&str; 2] = ["practice", "assignments"];
 
 /// The statement with which wasm-bindgen's script downloads the main module.
 const FETCH_STATEMENT: &str = "module_or_path = fetch(module_or_path);";
@@ -172,13 +188,21 @@ fn install_loader(folder: &Path, module: &str, code: &str) -> Result<()> {
 /// Chooses the file from which `chunk` gets a fragment, according to which of the chunks that share it loads first.
 fn bundle_name<'a>(fragment: &Fragment, chunk: &'a str) -> &'a str {
     let has = |name: &str| fragment.chunks.iter().any(|chunk| chunk == name);
-    let is_self_contained = |chunk: &str| !is_ui_chunk(chunk) || SELF_CONTAINED_CHUNKS.contains(&chunk);
+    let is_self_contained = |chunk: &str| {
+        !is_ui_chunk(chunk) || SELF_CONTAINED_CHUNKS.contains(&chunk) || QUESTION_CHUNKS.contains(&chunk)
+    };
+    let is_for_questions = QUESTION_CHUNKS.contains(&chunk) && QUESTION_CHUNKS.into_iter().all(has);
     let sharers = fragment.chunks.iter().filter(|chunk| !is_self_contained(chunk)).count();
     let is_in_preview = has("previews") || !fragment.chunks.iter().all(|chunk| is_ui_chunk(chunk));
     match (has("runs"), has("home")) {
         (true, true) => "common",
         (true, false) if is_in_preview => "shared",
         (true, false) => "runs",
+        _ if is_for_questions
+            && (!fragment.is_stateful || fragment.chunks.len() == QUESTION_CHUNKS.len()) =>
+        {
+            "questions"
+        }
         _ if fragment.is_stateful && fragment.chunks.len() > 1 => "state",
         _ if is_self_contained(chunk) || sharers == 1 => chunk,
         _ if has("panels") => "panels",
@@ -243,6 +267,14 @@ mod tests {
         assert_eq!(bundles("a panels sheets", false), "a panels panels");
         assert_eq!(bundles("a b panels", true), "state state state");
         assert_eq!(bundles("a", true), "a");
+    }
+
+    #[test]
+    fn questions_add_nothing_to_the_files_of_other_chunks() {
+        assert_eq!(bundles("assignments practice", true), "questions questions");
+        assert_eq!(bundles("a assignments practice sheets", false), "a questions questions sheets");
+        assert_eq!(bundles("panels practice", false), "panels practice");
+        assert_eq!(bundles("a assignments practice", true), "state state state");
     }
 
     #[test]

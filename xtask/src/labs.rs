@@ -61,6 +61,7 @@ pub(crate) struct Lab {
     #[serde(rename = "stories")]
     pub(crate) lessons: Vec<Lesson>,
     redirects: Vec<Redirect>,
+    pub(crate) skills: Vec<Skill>,
     pub(crate) experiments: Vec<VariantOrExperiment>,
     pub(crate) terms: Vec<Term>,
 }
@@ -76,6 +77,15 @@ pub(crate) struct Lesson {
     pub(crate) questions: usize,
     #[serde(rename = "exercise")]
     pub(crate) has_exercise: bool,
+}
+
+/// A kind of practice question.
+#[derive(Deserialize, PartialEq)]
+pub(crate) struct Skill {
+    pub(crate) id: String,
+    pub(crate) title: Bilingual,
+    /// The id of the lesson that teaches the skill.
+    pub(crate) lesson: String,
 }
 
 /// A retired lesson id and the lesson that replaces it.
@@ -216,6 +226,7 @@ pub(crate) fn test_lab() -> Lab {
         "stories":[
             {"id":"one","title":{"en":"One","zh":"一"},"core":true,"steps":5,"questions":1,"exercise":true},
             {"id":"two","title":{"en":"T<o","zh":"二"},"core":false,"steps":3,"questions":0,"exercise":false}],
+        "skills":[{"id":"s","title":{"en":"S","zh":"技"},"lesson":"two"}],
         "redirects":[{"from":"old","to":"two","renamed":false},{"from":"first","to":"one","renamed":true}],
         "experiments":[{"id":"e","title":{"en":"E","zh":"戊"}},{"id":"f","title":{"en":"F","zh":"己"}}],
         "terms":[{"name":{"en":"Quorum","zh":"多数派"},"sentence":{"en":"Enough.","zh":"够了。"},"lesson":"one"}]}"#;

@@ -22,6 +22,7 @@ pub(crate) mod playground;
 pub(crate) mod shell;
 mod static_page;
 pub(crate) mod text;
+mod textbooks;
 mod tutorials;
 
 use std::collections::BTreeMap;

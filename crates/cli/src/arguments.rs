@@ -27,7 +27,7 @@ struct CommandLine {
 /// The available subcommands.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// List labs, variants, lessons and settings.
+    /// List labs, variants, lessons, skills and settings.
     Labs(LabsArgs),
     /// Find labs, lessons and glossary terms.
     Search(SearchArgs),
@@ -47,7 +47,9 @@ pub(crate) enum Command {
     /// Print lessons and check their assertions, also in Markdown files.
     #[command(alias = "story")]
     Lesson(LessonArgs),
-    /// Grade a directory of submitted runs against a goal.
+    /// Generate practice questions as text, a worksheet or Moodle XML.
+    Quiz(QuizArgs),
+    /// Grade an assignment's hand-ins, or submitted runs or programs.
     Grade(GradeArgs),
     /// Benchmark throughput, seek latency and the cost of long runs.
     Bench(BenchArgs),
@@ -421,13 +423,58 @@ pub(crate) enum LessonFormat {
 }
 
 #[derive(Debug, Args)]
+pub(crate) struct QuizArgs {
+    /// Lab whose skills to ask about.
+    pub(crate) lab: String,
+    /// Seeds, each giving one question per skill, as FIRST..END (END is exclusive).
+    #[arg(long, value_name = "RANGE", default_value = "0..1", value_parser = parse_seed_range)]
+    pub(crate) seeds: Range<u64>,
+    /// Ask only about this skill (may be repeated). `faultscope labs LAB` lists them.
+    #[arg(long, value_name = "ID")]
+    pub(crate) skill: Vec<String>,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = QuizFormat::Text)]
+    pub(crate) format: QuizFormat,
+    /// Include the answers and their explanations in the text.
+    #[arg(long)]
+    pub(crate) answers: bool,
+    /// Output JSON.
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Output language.
+    #[arg(long, value_enum, default_value_t = LangArg::En)]
+    pub(crate) lang: LangArg,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum QuizFormat {
+    /// Each question with its choices and a description of its picture.
+    Text,
+    /// Printable HTML file without answers.
+    Worksheet,
+    /// Printable HTML file with the worksheet's answers and explanations.
+    Key,
+    /// Moodle XML question bank with pictures and feedback.
+    Moodle,
+}
+
+#[derive(Debug, Args)]
 pub(crate) struct GradeArgs {
-    /// Directory of submissions, each a run spec, a URL or a JavaScript program. If omitted, print the starting links.
+    /// Directory of submissions, each a hand-in, a run spec, a URL or a JavaScript program. If omitted, print the starting links.
     pub(crate) directory: Option<String>,
     /// Lesson whose goal to reach (LAB/ID or a file), naive variant to break, or playground challenge to solve
     /// (LAB:VARIANT).
     #[arg(long, value_name = "GOAL")]
-    pub(crate) goal: String,
+    pub(crate) goal: Option<String>,
+    /// Link of the assignment whose hand-ins to grade, or a file containing it.
+    #[arg(long, value_name = "LINK", conflicts_with_all = ["goal", "level", "seeds"])]
+    pub(crate) assignment: Option<String>,
+    /// Output format.
+    #[arg(long, value_enum, default_value_t = GradeFormat::Text)]
+    pub(crate) format: GradeFormat,
+    /// Student who submitted to Gradescope. The hand-in, or a line of --seeds, must have this name.
+    #[arg(long, value_name = "NAME")]
+    pub(crate) student: Option<String>,
     /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes).
     #[arg(long, value_parser = parse_level)]
     pub(crate) level: Option<FaultLevel>,
@@ -440,6 +487,16 @@ pub(crate) struct GradeArgs {
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]
     pub(crate) lang: LangArg,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum GradeFormat {
+    /// One line per submission.
+    Text,
+    /// An assignment's table of grades.
+    Csv,
+    /// Treat the directory as one student's submission, and write results.json in the current directory.
+    Gradescope,
 }
 
 #[derive(Debug, Args)]

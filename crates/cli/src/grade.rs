@@ -1,11 +1,15 @@
 //! `faultscope grade`: grades a directory of submissions by replaying them, or prints the starting links.
 
+mod gradescope;
+mod hand_ins;
+mod submissions;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use faultscope_core::collections;
+use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
@@ -20,19 +24,14 @@ use faultscope_sim::{RunSpec, stable_hash};
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
-use crate::arguments::GradeArgs;
+use self::submissions::{Submission, load_submissions};
+use crate::arguments::{GradeArgs, GradeFormat};
 use crate::error::{CliError, CliOutcome};
 use crate::run::read_file;
-use crate::{lesson, program};
+use crate::{lesson, program, strings};
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
-
-/// The range of seeds derived from names: short enough to read, and wide enough for a class to get distinct ones.
-const NAME_SEED_RANGE: u64 = 100_000_000;
-
-/// The number of simulation steps to spend on finding a seed for one name.
-const SEED_SEARCH_STEPS: u64 = 500_000;
 
 /// The result for one submission, or for a student who submitted nothing.
 struct GradeRow {
@@ -42,17 +41,17 @@ struct GradeRow {
     reason: String,
 }
 
-/// A submission's author and location.
-struct Submission {
-    name: String,
-    path: PathBuf,
-    /// Whether the path is an empty directory.
-    is_empty: bool,
-}
-
 /// Prints one result per submission, or the starting links if no directory is given.
 pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    if let Some(spec) = program::challenge_spec(&args.goal) {
+    match (&args.assignment, &args.directory, &args.goal) {
+        (Some(link), Some(folder), _) => hand_ins::execute(args, link, folder, out),
+        (.., Some(goal)) => grade_goal(args, goal, out),
+        _ => Err(CliError::Input("expected --goal GOAL, or a directory and --assignment LINK".to_owned())),
+    }
+}
+
+fn grade_goal(args: &GradeArgs, goal: &str, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    if let Some(spec) = program::challenge_spec(goal) {
         return grade_programs(args, &spec, out);
     }
     if args.level.is_some() {
@@ -60,8 +59,11 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
             "--level has no effect unless the goal is a playground challenge".to_owned(),
         ));
     }
-    let (lab, lesson) = load_goal(&args.goal)?;
-    let roster = args.seeds.as_deref().map(read_roster).transpose()?;
+    let (lab, lesson) = load_goal(goal)?;
+    let mut roster = args.seeds.as_deref().map(read_roster).transpose()?;
+    if let Some((roster, student)) = roster.as_mut().zip(args.student.as_ref()) {
+        roster.retain(|name, _| name == student);
+    }
     let lang = Lang::from(args.lang);
     let mut tasks = TaskCache { lab, lesson, by_seed: BTreeMap::new(), lang };
     let seeds: Option<BTreeMap<String, u64>> = roster.map(|roster| {
@@ -72,7 +74,7 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
         roster.into_iter().map(with_seed).collect()
     });
     let Some(folder) = &args.directory else { return print_starting_links(&mut tasks, seeds.as_ref(), out) };
-    let submissions = load_submissions(folder)?;
+    let submissions = load_submissions(folder, args)?;
     if seeds.is_none() {
         tasks.get_or_create(tasks.lesson.run.seed);
     }
@@ -80,7 +82,7 @@ pub(crate) fn execute(args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcom
         submissions.par_iter().map(|submission| tasks.grade(submission, seeds.as_ref())).collect();
     for name in seeds.iter().flat_map(BTreeMap::keys) {
         if !submissions.iter().any(|submission| submission.name == *name) {
-            let (result, reason) = missing_result();
+            let (result, reason) = missing_result(lang);
             rows.push(GradeRow { name: name.clone(), file: String::new(), result, reason });
         }
     }
@@ -101,24 +103,40 @@ fn grade_programs(args: &GradeArgs, spec: &RunSpec, out: &mut dyn Write) -> Resu
     let (lang, hardest) = (args.lang.into(), args.level.unwrap_or(FaultLevel::Crashes));
     let grade = |Submission { name, path, is_empty }: &Submission| {
         let (result, reason) = match *is_empty {
-            true => missing_result(),
+            true => missing_result(lang),
             false => program::grade(spec, path, hardest, lang).unwrap_or_else(|error| ("unreadable", error)),
         };
         GradeRow { name: name.clone(), file: path.display().to_string(), result, reason }
     };
-    print_rows(&load_submissions(folder)?.iter().map(grade).collect::<Vec<_>>(), args, out)
+    print_rows(&load_submissions(folder, args)?.iter().map(grade).collect::<Vec<_>>(), args, out)
 }
 
-fn load_submissions(folder: &str) -> Result<Vec<Submission>, CliError> {
-    let submissions =
-        find_submissions(Path::new(folder)).map_err(|error| CliError::Input(format!("{folder}: {error}")))?;
-    if submissions.is_empty() {
-        return Err(CliError::Input(format!("{folder}: the directory contains no submissions")));
-    }
-    Ok(submissions)
+/// Reports one student's files as one test, which passes if any of them reaches the goal.
+fn write_gradescope(
+    rows: &[GradeRow],
+    args: &GradeArgs,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let line = |row: &GradeRow| {
+        let file = Path::new(&row.file).file_name().unwrap_or_default().display();
+        escape_controls(&format!("{file}: {}: {}", row.result, row.reason))
+    };
+    let output = match rows {
+        [] | [GradeRow { result: "missing", .. }] => strings::NO_SUBMISSION.get(args.lang.into()).to_owned(),
+        _ => Vec::from_iter(rows.iter().map(line)).join("\n"),
+    };
+    let score = f64::from(rows.iter().any(|row| row.result == "reached"));
+    gradescope::write(
+        &[gradescope::Test { name: args.goal.clone().unwrap_or_default(), score, output }],
+        &[],
+        out,
+    )
 }
 
 fn print_rows(rows: &[GradeRow], args: &GradeArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+    if args.format == GradeFormat::Gradescope {
+        return write_gradescope(rows, args, out);
+    }
     for GradeRow { name, file, result, reason } in rows {
         if args.json {
             writeln!(out, "{}", json!({"name": name, "file": file, "result": result, "reason": reason}))?;
@@ -181,55 +199,9 @@ fn read_roster(file: &str) -> Result<BTreeMap<String, Option<u64>>, CliError> {
     Ok(seeds)
 }
 
-/// Finds submissions recursively, sorted by name. The first path component names the author: either the file
-/// stem or the per-student directory that a learning platform creates.
-fn find_submissions(folder: &Path) -> std::io::Result<Vec<Submission>> {
-    let mut submissions = Vec::new();
-    for path in visible_entries(folder)? {
-        if path.is_dir() {
-            let owner = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            add_files(&owner, path, &mut submissions)?;
-        } else {
-            let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            submissions.push(Submission { name, path, is_empty: false });
-        }
-    }
-    Ok(submissions)
-}
-
-/// Adds all files under a student's directory. An empty directory gets an entry of its own.
-fn add_files(owner: &str, folder: PathBuf, submissions: &mut Vec<Submission>) -> std::io::Result<()> {
-    let inner = visible_entries(&folder)?;
-    if inner.is_empty() {
-        submissions.push(Submission { name: owner.to_owned(), path: folder, is_empty: true });
-    }
-    for path in inner {
-        // Directory symlinks may form cycles, so they are reported as unreadable instead of followed.
-        if path.is_dir() && !path.is_symlink() {
-            add_files(owner, path, submissions)?;
-        } else {
-            submissions.push(Submission { name: owner.to_owned(), path, is_empty: false });
-        }
-    }
-    Ok(())
-}
-
 /// Returns the result and reason for a missing submission.
-fn missing_result() -> (&'static str, String) {
-    ("missing", "no submission".to_owned())
-}
-
-/// Lists a directory's non-hidden entries, sorted by name.
-fn visible_entries(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        if !entry.file_name().to_string_lossy().starts_with('.') {
-            paths.push(entry.path());
-        }
-    }
-    collections::sort(&mut paths);
-    Ok(paths)
+fn missing_result(lang: Lang) -> (&'static str, String) {
+    ("missing", strings::NO_SUBMISSION.get(lang).to_owned())
 }
 
 /// The grading task for each seed, built on demand.
@@ -255,12 +227,8 @@ impl TaskCache {
     /// Picks a seed for which the lesson's claims hold. It depends only on the name, so that grading finds the
     /// seed of the student's link again even if the list has changed.
     fn pick_seed(&mut self, name: &str) -> u64 {
-        let first = stable_hash(&name) % NAME_SEED_RANGE;
-        // The claims of some short lessons hold for only one seed in hundreds, but short lessons are cheap to try.
         let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
-        let steps = own.and_then(|task| link::decode_link(&task.link()).ok()?.cursor).unwrap_or(0);
-        let tries = (SEED_SEARCH_STEPS / steps.max(100)).max(MAX_REPLACEMENT_SEEDS as u64);
-        let fitting = (first..first + tries).find(|&seed| self.get_or_create(seed).is_ok());
+        let fitting = candidate_seeds(stable_hash(&name), own).find(|&seed| self.get_or_create(seed).is_ok());
         fitting.unwrap_or_else(|| {
             eprintln!(
                 "faultscope: {}: found no other seed that fits; using the lesson's own",
@@ -273,7 +241,7 @@ impl TaskCache {
     fn grade(&self, submission: &Submission, seeds: Option<&BTreeMap<String, u64>>) -> GradeRow {
         let lang = self.lang;
         let (result, reason) = match seeds.map(|seeds| seeds.get(&submission.name)) {
-            _ if submission.is_empty => missing_result(),
+            _ if submission.is_empty => missing_result(lang),
             Some(None) => ("refused", "this name is not in the --seeds file".to_owned()),
             seed => match read_submission(&submission.path, lang) {
                 Err(error) => ("unreadable", error),

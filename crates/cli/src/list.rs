@@ -51,6 +51,9 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
         let path = if lesson.is_core { "core" } else { "further" };
         writeln!(out, "  {path} lesson {}/{}: {}", lab.id, lesson.id, en(lesson.title))?;
     }
+    for skill in faultscope_skills::skills(lab.id) {
+        writeln!(out, "  skill {}: {}", skill.id, en(skill.title))?;
+    }
     for product in lab.products {
         writeln!(out, "  product {}: {}", product.name, product.run)?;
     }
@@ -94,6 +97,10 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         .iter()
         .map(|experiment| json!({"id": experiment.id, "title": localized_json(experiment.title)}))
         .collect();
+    let skills: Vec<Value> = faultscope_skills::skills(lab.id)
+        .iter()
+        .map(|skill| json!({"id": skill.id, "title": localized_json(skill.title), "lesson": skill.lesson}))
+        .collect();
     let products: Vec<Value> = lab
         .products
         .iter()
@@ -126,6 +133,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "properties": properties,
         "stories": lessons.iter().map(lesson_json).collect::<Vec<_>>(),
         "redirects": redirects,
+        "skills": skills,
         "experiments": experiments,
         "products": products,
         "terms": terms,

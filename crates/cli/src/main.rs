@@ -22,6 +22,7 @@ mod list;
 mod markdown;
 mod program;
 mod progress;
+mod quiz;
 mod rules;
 mod run;
 mod script;
@@ -76,6 +77,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Why(args) => why::execute(args, out),
         Command::History(args) => history::execute(args, out),
         Command::Lesson(args) => lesson::execute(args, out),
+        Command::Quiz(args) => quiz::execute(args, out),
         Command::Grade(args) => grade::execute(args, out),
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),

@@ -5,36 +5,24 @@ use std::path::Path;
 use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::{import, lesson};
+use faultscope_practice::PracticeLink;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 
 use crate::error::CliError;
 use crate::lesson::load_source;
 use crate::run::read_file;
 
-/// The attributes of `<fault-scope>` that a block may set.
-const ATTRIBUTES: [&str; 16] = [
-    "run",
-    "lab",
-    "lesson",
-    "lesson-src",
-    "start",
-    "end",
-    "speed",
-    "loop",
-    "caption",
-    "title",
-    "poster",
-    "poster-dark",
-    "loading",
-    "height",
-    "lang",
-    "theme",
-];
+/// The attributes of `<fault-scope>` that only a block without steps may set.
+const RUN_ATTRIBUTES: &[&str] =
+    &["run", "lab", "lesson", "lesson-src", "start", "end", "speed", "loop", "title"];
+/// The attributes that any block may set.
+const DISPLAY_ATTRIBUTES: &[&str] =
+    &["caption", "poster", "poster-dark", "loading", "height", "lang", "theme"];
 
 /// The content of a fenced `faultscope` block.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum BlockContent {
-    /// A validated run spec.
+    /// A validated run spec or practice link.
     Run(String),
     /// A lesson's source, and the file to name in errors.
     Lesson { name: String, source: String },
@@ -42,7 +30,8 @@ pub(crate) enum BlockContent {
 
 pub(crate) fn is_markdown(name: &str) -> bool {
     let extension = Path::new(name).extension().and_then(|extension| extension.to_str());
-    extension.is_some_and(|extension| ["md", "mdx", "markdown"].contains(&&*extension.to_ascii_lowercase()))
+    extension
+        .is_some_and(|extension| ["md", "mdx", "qmd", "markdown"].contains(&&*extension.to_ascii_lowercase()))
 }
 
 /// Parses every `faultscope` block in `markdown`. `name` is the path of the file.
@@ -54,7 +43,7 @@ pub(crate) fn embeds(name: &str, markdown: &str) -> Result<Vec<BlockContent>, Cl
         // Blank lines before a lesson make its line numbers those of the Markdown file.
         let source = "\n".repeat(preceding_lines) + &text;
         if lesson::is_lesson(&text) {
-            Ok(BlockContent::Lesson { name: name.to_owned(), source })
+            read_lesson(name, &source)
         } else {
             read_attributes(name, &source, preceding_lines)
         }
@@ -112,9 +101,44 @@ fn is_allowed_url(url: &str) -> bool {
     )
 }
 
+/// Splits a line into a key and a value. The key of an indented line is empty.
+fn split_attribute(text: &str) -> (&str, &str) {
+    text.split_once(char::is_whitespace).map_or((text, ""), |(key, value)| (key, value.trim()))
+}
+
+fn check_value(key: &str, value: &str) -> Result<(), String> {
+    let (kind, expected) = match key {
+        "lesson-src" | "poster" | "poster-dark" if !is_allowed_url(value) => {
+            ("URL", "a path, or an http:, https:, file: or blob: URL")
+        }
+        "start" | "end" if !is_time(value) => ("time", "one like 350ms or 1.5s"),
+        "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => ("speed", "a number such as 0.1"),
+        "height" if !is_height(value) => ("height", "a number of pixels such as 400"),
+        _ => return Ok(()),
+    };
+    Err(format!("invalid {kind} “{value}”; expected {expected}"))
+}
+
+/// Reads a block with steps. Its attributes become blank lines, so that the others keep their numbers.
+fn read_lesson(name: &str, block: &str) -> Result<BlockContent, CliError> {
+    let mut source = String::new();
+    for (text, line) in block.lines().zip(1..) {
+        let (key, value) = split_attribute(text);
+        if DISPLAY_ATTRIBUTES.contains(&key) {
+            check_value(key, value)
+                .map_err(|what| CliError::Input(format!("{name}: line {line}: {what}")))?;
+        } else {
+            source.push_str(text);
+        }
+        source.push('\n');
+    }
+    Ok(BlockContent::Lesson { name: name.to_owned(), source })
+}
+
 /// Reads a block of `ATTRIBUTE VALUE` lines, of which the first may be a bare run spec.
 fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockContent, CliError> {
     let error_at = |line: usize, what: String| CliError::Input(format!("{name}: line {line}: {what}"));
+    let attributes = [RUN_ATTRIBUTES, DISPLAY_ATTRIBUTES].concat();
     let (mut run, mut lesson_id, mut file) = (None, None, None);
     let lines = source
         .lines()
@@ -122,34 +146,15 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
         .zip(1..)
         .filter(|(text, _)| !text.is_empty() && !text.starts_with("# "));
     for (index, (text, line)) in lines.enumerate() {
-        let (key, value) = text.split_once(' ').map_or((text, ""), |(key, value)| (key, value.trim()));
+        let (key, value) = split_attribute(text);
+        check_value(key, value).map_err(|what| error_at(line, what))?;
         match key {
             "run" | "lab" => run = Some((value, line)),
             "lesson" => lesson_id = Some((value, line)),
-            "lesson-src" | "poster" | "poster-dark" if !is_allowed_url(value) => {
-                return Err(error_at(
-                    line,
-                    format!(
-                        "invalid URL “{value}”; expected a path, or an http:, https:, file: or blob: URL"
-                    ),
-                ));
-            }
             "lesson-src" => file = Some((value, line)),
-            "start" | "end" if !is_time(value) => {
-                return Err(error_at(
-                    line,
-                    format!("invalid time “{value}”; expected one like 350ms or 1.5s"),
-                ));
-            }
-            "speed" if parse_scaled(value, 6).is_none_or(|speed| speed == 0) => {
-                return Err(error_at(
-                    line,
-                    format!("invalid speed “{value}”; expected a number such as 0.1"),
-                ));
-            }
-            _ if ATTRIBUTES.contains(&key) => {}
+            _ if attributes.contains(&key) => {}
             _ if index == 0 && value.is_empty() => run = Some((key, line)),
-            _ => return Err(error_at(line, unknown_name_message("attribute", key, &ATTRIBUTES))),
+            _ => return Err(error_at(line, unknown_name_message("attribute", key, &attributes))),
         }
     }
     if let Some((file, line)) = file {
@@ -159,6 +164,17 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
     }
     let (run, line) =
         run.ok_or_else(|| error_at(fence_line, "the block names no run or lesson".to_owned()))?;
+    let fragment = run.split_once('#').map_or(run, |(_, fragment)| fragment);
+    if fragment.starts_with(PracticeLink::PREFIX) {
+        check_practice_link(fragment).map_err(|what| error_at(line, what))?;
+        let mut keys = source.lines().map(|text| text.split_whitespace().next().unwrap_or_default()).zip(1..);
+        return match keys.find(|(key, _)| ["lesson", "start", "end", "speed", "loop"].contains(key)) {
+            Some((key, line)) => {
+                Err(error_at(line, format!("“{key}” does not apply to a practice question")))
+            }
+            None => Ok(BlockContent::Run(fragment.to_owned())),
+        };
+    }
     let link = import::spec_from_text(run).and_then(|link| import::resolve_link(&link));
     let (spec, attached) = link.map_err(|error| error_at(line, error.to_string()))?;
     if let Some(source) = attached {
@@ -174,6 +190,22 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
         source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?,
         name,
     })
+}
+
+fn check_practice_link(fragment: &str) -> Result<(), String> {
+    let link = PracticeLink::parse(fragment)
+        .ok_or_else(|| format!("invalid seed in “{fragment}”; expected a whole number"))?;
+    let labs = Vec::from_iter(faultscope_labs::LABS.iter().map(|lab| lab.id));
+    let skills = Vec::from_iter(faultscope_skills::skills(&link.lab).iter().map(|skill| skill.id));
+    match link.skill.as_deref() {
+        _ if skills.is_empty() => Err(unknown_name_message("lab", &link.lab, &labs)),
+        Some(skill) if !skills.contains(&skill) => Err(unknown_name_message("skill", skill, &skills)),
+        _ => Ok(()),
+    }
+}
+
+fn is_height(text: &str) -> bool {
+    !text.starts_with(['0', '+']) && text.strip_suffix("px").unwrap_or(text).parse::<u32>().is_ok()
 }
 
 fn is_time(text: &str) -> bool {
@@ -195,12 +227,24 @@ mod tests {
     }
 
     #[test]
+    fn attributes_of_a_lesson_become_blank_lines() {
+        let blocks =
+            embeds("a.qmd", "```faultscope\nheight 400\nstep\n  text: The\n    height grows.\n```\n");
+        let source = "\n\nstep\n  text: The\n    height grows.\n".to_owned();
+        assert_eq!(blocks.unwrap(), [BlockContent::Lesson { name: "a.qmd".to_owned(), source }]);
+    }
+
+    #[test]
     fn invalid_attributes_name_their_line() {
         let lab = faultscope_labs::LABS[0].id;
         let read = |lines: &str| embeds("a.md", &format!("Text\n\n```faultscope\n{lab}\n{lines}\n```\n"));
         assert_eq!(read("start 1.5s\nloop\ncaption A b").unwrap(), [BlockContent::Run(lab.to_owned())]);
+        let practice = format!("practice:{lab}");
+        assert_eq!(read(&format!("run {practice}")).unwrap(), [BlockContent::Run(practice.clone())]);
         for (line, part) in [
             ("start soon", "invalid time"),
+            ("height 50%", "invalid height"),
+            ("height 0\nstep", "invalid height"),
             ("speed 0", "invalid speed"),
             ("poster data:,", "invalid URL"),
             ("lesson-src https://", "invalid URL"),
@@ -208,6 +252,10 @@ mod tests {
             ("lesson nowhere", "unknown lesson"),
             ("lesson-src nowhere.lesson", "nowhere.lesson"),
             ("run nowhere:x", "nowhere"),
+            ("run practice:nowhere", "unknown lab"),
+            (&format!("run {practice}/nothing"), "unknown skill"),
+            (&format!("run {practice}/a/b"), "invalid seed"),
+            (&format!("loop\nrun {practice}"), "does not apply"),
         ] {
             let message = read(line).unwrap_err().to_string();
             assert!(message.starts_with("a.md: line 5: ") && message.contains(part), "{message}");

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::ops::Range;
 use std::path::Path;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_assignment::program::{LevelTotals, describe_result, trials};
 use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::analysis::shrink::ShrunkRun;
@@ -14,6 +14,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{code_setting, linearizability};
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::{import, link};
+use faultscope_practice::text::Localize;
 use faultscope_sim::RunSpec;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::{Value, json};
@@ -29,9 +30,7 @@ const BATCH_SEEDS: u64 = 8;
 /// The result of one fault level.
 struct LevelReport {
     level: FaultLevel,
-    runs: u64,
-    undecided_runs: u64,
-    cost: OperationCost,
+    totals: LevelTotals,
     /// The property that the lowest failing seed violates, and the shrunk run.
     failure: Option<(&'static str, ShrunkRun)>,
 }
@@ -39,17 +38,8 @@ struct LevelReport {
 impl LevelReport {
     /// Runs the seeds until one violates a property.
     fn new(session: &Session, level: FaultLevel, seeds: Range<u64>, until_us: u64) -> Self {
-        let (lab, variant, settings) = (session.lab(), session.variant(), session.settings());
-        let trial = |seed| Trial {
-            lab,
-            variant,
-            settings: settings.clone(),
-            seed,
-            faults: FaultPlan::None,
-            until_us,
-        };
-        let mut report =
-            Self { level, runs: 0, undecided_runs: 0, cost: OperationCost::default(), failure: None };
+        let trial = trials(session, until_us);
+        let mut report = Self { level, totals: LevelTotals::default(), failure: None };
         let bar = progress::bar(seeds.end - seeds.start, level.id());
         let batches = seeds.clone().step_by(BATCH_SEEDS as usize).flat_map(|first| {
             let batch = first..first.saturating_add(BATCH_SEEDS).min(seeds.end);
@@ -57,13 +47,11 @@ impl LevelReport {
         });
         for run in batches {
             bar.inc(1);
-            report.runs += 1;
-            report.cost.merge(&run.cost);
+            report.totals.add(&run);
             if let Some(violation) = run.violation {
                 report.failure = Some((violation.property_id(), violation.shrink()));
                 break;
             }
-            report.undecided_runs += u64::from(run.is_undecided);
         }
         bar.finish_and_clear();
         report
@@ -71,22 +59,19 @@ impl LevelReport {
 
     /// Returns whether every run was decided without a violation, and some operation succeeded.
     fn has_passed(&self) -> bool {
-        self.failure.is_none() && self.undecided_runs == 0 && self.cost.successes > 0
+        self.failure.is_none() && self.totals.inconclusive_reason().is_none()
     }
 
     /// Describes why the program did not pass this level.
     fn reason(&self, session: &Session, lang: Lang) -> String {
         match &self.failure {
             Some((id, shrunk)) => FailureReport::new(session.lab(), id, shrunk, lang).message,
-            None if self.undecided_runs > 0 => {
-                strings::PROGRAM_UNDECIDED.fill(lang, &[("count", &self.undecided_runs.to_string())])
-            }
-            None => strings::PROGRAM_UNTESTED.get(lang).to_owned(),
+            None => self.totals.inconclusive_reason().unwrap_or_default().localize(lang),
         }
     }
 
     fn to_json(&self, session: &Session) -> Value {
-        let OperationCost { operations, successes, messages, max_latency_us, .. } = self.cost;
+        let OperationCost { operations, successes, messages, max_latency_us, .. } = self.totals.cost;
         let failure = self.failure.as_ref().map(|(id, shrunk)| {
             let report = FailureReport::new(session.lab(), id, shrunk, Lang::En);
             json!({
@@ -101,21 +86,21 @@ impl LevelReport {
         json!({
             "level": self.level.id(),
             "passed": self.has_passed(),
-            "runs": self.runs,
-            "undecided_runs": self.undecided_runs,
+            "runs": self.totals.runs,
+            "undecided_runs": self.totals.undecided_runs,
             "operations": operations,
             "successes": successes,
             "server_messages": messages,
-            "mean_latency_us": self.cost.mean_latency_us(),
+            "mean_latency_us": self.totals.cost.mean_latency_us(),
             "max_latency_us": max_latency_us,
             "failure": failure,
         })
     }
 
     fn write(&self, session: &Session, file: Option<&str>, out: &mut dyn Write) -> std::io::Result<()> {
-        let (id, runs) = (self.level.id(), self.runs);
+        let (id, runs) = (self.level.id(), self.totals.runs);
         let Some((property, shrunk)) = &self.failure else {
-            return match self.cost.describe(Lang::En).filter(|_| self.has_passed()) {
+            return match self.totals.cost.describe(Lang::En).filter(|_| self.has_passed()) {
                 Some([messages, latency]) => writeln!(out, "{id}: passed {runs} runs; {messages}; {latency}"),
                 None => writeln!(out, "{id}: inconclusive: {}", self.reason(session, Lang::En)),
             };
@@ -247,11 +232,11 @@ pub(crate) fn grade(
     for level in FaultLevel::ALL.into_iter().filter(|level| *level <= hardest) {
         let report = LevelReport::new(&session, level, 0..DEFAULT_SEEDS, DEFAULT_DURATION_US);
         if !report.has_passed() {
-            let values = [("level", level.title().get(lang)), ("reason", &report.reason(&session, lang))];
-            return Ok(("missed", strings::PROGRAM_FAILED.fill(lang, &values)));
+            let reason = report.reason(&session, lang).to_text();
+            return Ok(("missed", describe_result(level, Some(reason)).localize(lang)));
         }
     }
-    Ok(("reached", strings::PROGRAM_PASSED.fill(lang, &[("level", hardest.title().get(lang))])))
+    Ok(("reached", describe_result(hardest, None).localize(lang)))
 }
 
 /// Writes the WebAssembly module of the JavaScript interpreter, for the site's build.

@@ -345,7 +345,7 @@ pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
 }
 
 /// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
-fn read_bytes(name: &str, max_bytes: u64) -> io::Result<Vec<u8>> {
+pub(crate) fn read_bytes(name: &str, max_bytes: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if name == "-" {
         io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;

@@ -140,7 +140,7 @@ fn example(command: &str) -> Vec<String> {
     let lesson =
         LABS.iter().find_map(|lab| lab.lessons.first().map(|lesson| format!("{}/{}", lab.id, lesson.id)));
     let rest = match command {
-        "run" | "check" | "explore" => Some(lab.to_owned()),
+        "run" | "check" | "explore" | "quiz" => Some(lab.to_owned()),
         "lesson" => lesson,
         _ => None,
     };

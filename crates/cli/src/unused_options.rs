@@ -4,8 +4,8 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, ValueEnum};
 
 use crate::arguments::{
-    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, LessonFormat,
-    RunArgs, RunFormat, TransitionBudget,
+    BenchArgs, CheckArgs, Command, ExperimentArgs, ExperimentFormat, ExploreArgs, FaultsArg, GradeArgs,
+    GradeFormat, LessonFormat, QuizFormat, RunArgs, RunFormat, TransitionBudget,
 };
 
 /// Option names, whether they take effect in this invocation, and the explanation if they do not.
@@ -19,6 +19,7 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
         Command::Run(args) => run_rules(args),
         Command::Check(args) => check_rules(args),
         Command::Explore(args) => explore_rules(args),
+        Command::Grade(args) => grade_rules(args),
         Command::Bench(args) => bench_rules(args),
         Command::Experiment(args) => experiment_rules(args),
         Command::Rules(args) => {
@@ -32,8 +33,16 @@ pub(crate) fn find(command: &Command, matches: &ArgMatches) -> Option<String> {
             let is_film_strip = args.format == LessonFormat::FilmStrip;
             vec![(&["step"] as &[_], is_film_strip, "without --format film-strip".to_owned())]
         }
+        Command::Quiz(args) => vec![
+            (&["json"] as &[_], args.format == QuizFormat::Text, "without --format text".to_owned()),
+            (&["answers"], !args.json, "with --json, which always has the answers".to_owned()),
+            (
+                &["answers"],
+                args.format == QuizFormat::Text,
+                "without --format text; --format key has a worksheet's answers".to_owned(),
+            ),
+        ],
         Command::FirstFrames { .. }
-        | Command::Grade(_)
         | Command::Interpreter { .. }
         | Command::Labs(_)
         | Command::Search(_)
@@ -90,6 +99,26 @@ fn explore_rules(args: &ExploreArgs) -> Vec<Rule> {
         args.crashes != TransitionBudget::AtMost(0),
         "without crashes; add --crashes 1".to_owned(),
     )]
+}
+
+fn grade_rules(args: &GradeArgs) -> Vec<Rule> {
+    let (is_gradescope, has_assignment) = (args.format == GradeFormat::Gradescope, args.assignment.is_some());
+    vec![
+        (&["format"], args.directory.is_some(), "without a directory of submissions".to_owned()),
+        (
+            &["format"],
+            args.format != GradeFormat::Csv || has_assignment,
+            "here: csv needs --assignment".to_owned(),
+        ),
+        (&["json"], args.format == GradeFormat::Text, "without --format text".to_owned()),
+        (&["student"], is_gradescope, "without --format gradescope".to_owned()),
+        (&["student"], has_assignment || args.seeds.is_some(), "without --assignment or --seeds".to_owned()),
+        (
+            &["seeds"],
+            !is_gradescope || args.student.is_some(),
+            "with --format gradescope unless --student is given".to_owned(),
+        ),
+    ]
 }
 
 fn bench_rules(args: &BenchArgs) -> Vec<Rule> {

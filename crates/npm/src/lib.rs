@@ -38,6 +38,15 @@ pub const AXE: Package = Package {
     index_html: None,
 };
 
+/// A SCORM run-time library, in which the browser tests run an assignment's package.
+pub const SCORM_AGAIN: Package = Package {
+    name: "scorm-again",
+    version: "3.4.3",
+    integrity: "sha512-Zbe+7ArMUbT1lVnqYxsbGRfI9JD9JVqEPzZLQdk0nfNmcDYJ404rMO9nbkQ0Hzwux5uACF9zKsvc29Q/ZzMOdg==",
+    files: &[("dist/scorm12.min.js", "scorm12.min.js")],
+    index_html: None,
+};
+
 /// The QuickJS-ng interpreter, compiled to WebAssembly. Another version may change the playground's runs.
 pub const QUICKJS: Package = Package {
     name: "quickjs-wasi",

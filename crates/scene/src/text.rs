@@ -144,6 +144,26 @@ impl TextStyle {
         text_width(content, f64::from(self.size), self.weight, self.family)
     }
 
+    /// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
+    #[must_use]
+    pub fn wrap(self, text: &str, width: f64) -> Vec<String> {
+        let can_precede_break = |ch: char| ch == ' ' || ch >= '\u{2E80}';
+        let mut lines: Vec<String> = Vec::new();
+        for word in text.split_inclusive(can_precede_break) {
+            // Closing punctuation may overhang the margin, so that no line starts with it.
+            let is_punctuation = word.starts_with(['，', '。', '；', '：', '？', '！', '、', '）', '”']);
+            match lines.last_mut() {
+                Some(line)
+                    if is_punctuation || self.width_of(line) + self.width_of(word.trim_end()) <= width =>
+                {
+                    line.push_str(word);
+                }
+                _ => lines.push(word.to_owned()),
+            }
+        }
+        lines
+    }
+
     /// Returns a conservative bounding box for `content` anchored at `at`.
     #[must_use]
     pub fn bounds_of(self, at: Point, content: &str) -> Rect {
@@ -301,6 +321,13 @@ mod tests {
     }
 
     /// The reference widths were measured in Chromium with DejaVu, the widest of the families for Latin letters.
+    #[test]
+    fn captions_wrap_in_both_scripts() {
+        let font = TextStyle::sans(16.0);
+        assert_eq!(font.wrap("one two three", font.width_of("one two ")), ["one two ", "three"]);
+        assert_eq!(font.wrap("一二，三四五", font.width_of("一二") + 1.0), ["一二，", "三四", "五"]);
+    }
+
     #[test]
     fn width_bounds_are_safe_and_tight() {
         check_width("RequestVote T3", Weight::Regular, FontFamily::Sans, 7.853);

@@ -9,12 +9,10 @@ use faultscope_controller::intent::Selection;
 use faultscope_core::collections::sort_by;
 use faultscope_framework::examples::benchmark::{LARGE_CLUSTER_LAB, LARGE_CLUSTER_VARIANT, large_cluster};
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::render::diagram::Frame;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::session::CursorPosition;
-use faultscope_scene::Theme;
 use faultscope_sim::Run;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -22,6 +20,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{DiagramCanvas, PaintOptions};
+use crate::lazy::PageProps;
 
 /// The virtual time per frame: about a twentieth of real time.
 const FRAME_US: u64 = 800;
@@ -37,23 +36,16 @@ extern "C" {
     fn now_ms() -> f64;
 }
 
-/// Properties of [`BenchPage`].
-#[derive(Clone, PartialEq, Properties)]
-pub(crate) struct BenchProps {
-    pub(crate) lang: Lang,
-    pub(crate) resolved_theme: Theme,
-}
-
 /// The diagram benchmark page.
 #[component]
-pub(crate) fn BenchPage(props: &BenchProps) -> Html {
+pub(crate) fn BenchPage(props: &PageProps) -> Html {
     let lang = props.lang;
     let bench = use_memo((), |()| Bench::new());
     let output = use_node_ref();
     {
         let (bench, output) = (bench.clone(), output.clone());
-        use_effect_with(props.clone(), move |props| {
-            Bench::request_frame(&bench, paint_options(props), output);
+        use_effect_with(paint_options(props), move |options| {
+            Bench::request_frame(&bench, options.clone(), output);
             move || drop(bench.frame.take())
         });
     }
@@ -66,7 +58,7 @@ pub(crate) fn BenchPage(props: &BenchProps) -> Html {
     }
 }
 
-fn paint_options(props: &BenchProps) -> PaintOptions {
+fn paint_options(props: &PageProps) -> PaintOptions {
     PaintOptions {
         lang: props.lang,
         theme: props.resolved_theme,

@@ -53,6 +53,9 @@ pub(crate) struct PaintOptions {
     pub(crate) highlight: ResolvedHighlight,
 }
 
+/// Draws on a picture after its marks have moved, so that the drawing follows them.
+type PictureOverlay = Box<dyn Fn(&mut Scene)>;
+
 /// The diagram's canvas, with hit testing and gesture state.
 #[derive(Default)]
 pub(crate) struct DiagramCanvas {
@@ -79,9 +82,15 @@ pub(crate) struct DiagramCanvas {
     pub(super) hovered: Cell<Selection>,
     pub(crate) popover: Popover,
     gesture: RefCell<Gesture>,
+    overlay: Option<PictureOverlay>,
 }
 
 impl DiagramCanvas {
+    /// Creates a canvas that adds `overlay` to every picture.
+    pub(crate) fn with_overlay(overlay: PictureOverlay) -> Self {
+        Self { overlay: Some(overlay), ..Self::default() }
+    }
+
     /// Resizes the backing store to the element's size. Returns whether it changed.
     pub(crate) fn fit(&self) -> bool {
         let Some(canvas) = self.node.cast::<HtmlCanvasElement>() else { return false };
@@ -145,7 +154,10 @@ impl DiagramCanvas {
         // A dragged node follows the pointer at once.
         let now_us = options.motion_time_us.filter(|_| self.dragged.get().is_none());
         let elapsed_us = now_us.map(|now_us| now_us.saturating_sub(before_us.unwrap_or(now_us)));
-        let picture = self.motion.borrow_mut().advance(&scene, position, elapsed_us);
+        let mut picture = self.motion.borrow_mut().advance(&scene, position, elapsed_us);
+        if let Some(overlay) = &self.overlay {
+            overlay(picture.to_mut());
+        }
         if let Err(reason) = self.paint_scene(&picture, options) {
             self.fall_back_to_list(&reason);
         }

@@ -6,6 +6,7 @@ mod failure_steps;
 
 use self::bug_search::BugSearch;
 use self::draft::Draft;
+pub(crate) use self::draft::set_draft_owner;
 use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::code_setting;
@@ -111,6 +112,13 @@ impl EditorContents {
             text,
         })
     }
+}
+
+/// Returns the program that the editor shows for a run, if it has one, and records it as the user's own.
+pub(crate) fn claim_editor_text(session: &Session) -> Option<String> {
+    let text = EditorContents::new(session)?.text;
+    code_setting::encode(&text).inspect(|value| draft::record_run(value));
+    Some(text)
 }
 
 impl Component for CodePanel {

@@ -22,7 +22,7 @@ enum CopyState {
 
 /// Properties of [`CopyField`].
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct CopyFieldProps {
+pub(crate) struct CopyFieldProps {
     pub id: &'static str,
     pub title: LocalizedText,
     pub help: LocalizedText,
@@ -32,7 +32,7 @@ pub(super) struct CopyFieldProps {
 
 /// A read-only text field with a copy button.
 #[component]
-pub(super) fn CopyField(props: &CopyFieldProps) -> Html {
+pub(crate) fn CopyField(props: &CopyFieldProps) -> Html {
     let copy_state = use_state(CopyState::default);
     let field = use_node_ref();
     let lang = props.lang;
@@ -96,7 +96,7 @@ pub(super) fn CopyField(props: &CopyFieldProps) -> Html {
 
 /// Copies text to the clipboard and returns whether that succeeded. Fails in sandboxed frames and without
 /// TLS.
-async fn copy_to_clipboard(text: &str) -> bool {
+pub(crate) async fn copy_to_clipboard(text: &str) -> bool {
     let Some(window) = web_sys::window() else { return false };
     if !window.is_secure_context() {
         // The clipboard API does not exist outside a secure context.

@@ -9,7 +9,7 @@ mod command;
 mod compare;
 mod console;
 mod context_actions;
-mod copy_field;
+pub(crate) mod copy_field;
 mod course_links;
 mod downloads;
 mod event_log;

@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
 use yew::Context;
 
-use super::{LabPage, Msg};
+use super::{LabPage, LabState, Msg};
 use crate::components::split_panes;
 use crate::platform::{host, panic_screen, route};
 use crate::state::progress;
@@ -36,7 +36,16 @@ impl LabPage {
                 Effect::PanelsRefreshed => {
                     self.refresh_timer = None;
                     panic_screen::set_run_spec(&self.controller.session().read().spec().to_string());
+                    if let Some(observer) = &props.observer {
+                        observer.emit(LabState {
+                            lesson: self.controller.lesson_state().clone(),
+                            exercise: self.controller.attempt_state(),
+                            run: self.controller.session().clone(),
+                        });
+                    }
                 }
+                Effect::ScheduleUrlUpdate | Effect::ReplaceUrl(_) | Effect::PushUrl(_)
+                    if props.observer.is_some() => {}
                 Effect::ScheduleUrlUpdate => props.url_writer.schedule(self.controller.session().clone()),
                 Effect::ReplaceUrl(entry) => props.url_writer.flush(&entry),
                 Effect::PushUrl(entry) => route::push(&entry),

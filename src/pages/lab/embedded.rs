@@ -7,7 +7,6 @@ use faultscope_controller::{Controller, Effect, Input, script_api, url};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
 use gloo::events::EventListener;
-use js_sys::Reflect;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 use web_sys::Element;
@@ -18,7 +17,7 @@ use crate::components::error_card::LoadFailure;
 use crate::components::icons::icon;
 use crate::components::panels::{assumption_warning, legend_sheet};
 use crate::components::playback_controls::playback_bar_row;
-use crate::platform::{host, route};
+use crate::platform::{embed, host, route};
 use crate::strings;
 
 /// The signature of [`script_api::execute`].
@@ -55,11 +54,7 @@ impl EmbedHost {
                 }
             });
         });
-        let link = ctx.link().clone();
-        let commands = EventListener::new(&gloo::utils::window(), "faultscope-command", move |event| {
-            let command = Reflect::get(event, &"detail".into()).ok().and_then(|detail| detail.as_string());
-            link.send_message(Msg::Command(command.unwrap_or_default()));
-        });
+        let commands = embed::listen_for_commands(ctx.link().callback(Msg::Command));
         Self { script_api: None, _commands: commands }
     }
 }

@@ -23,7 +23,7 @@ use crate::components::direct_controls::DirectControls;
 use crate::components::icons::icon;
 use crate::components::panels::{LessonProps, PanelProps, fault_bar, legend_sheet, move_bar};
 use crate::components::playback_controls::{
-    PlaybackControlsProps, playback_bar_row, playback_controls, time_panel,
+    PlaybackControlsProps, fast_forward_badge, playback_bar_row, playback_controls, time_panel,
 };
 use crate::components::spacetime::SpaceTimeProps;
 use crate::components::split_panes::splitter;
@@ -140,10 +140,7 @@ impl LabPage {
                     if self.screen_class != ScreenClass::Phone { { legend_sheet::open_button(lang, on_intent) } }
                     { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
                     if let Some(passage) = self.controller.playback().fast_forward(&session) {
-                        <p class="fast-forward">
-                            { icon(Icon::Play) }{ icon(Icon::Play) }
-                            { passage.count_label().unwrap_or_else(|| strings::FAST_FORWARD.get(lang).to_owned()) }
-                        </p>
+                        { fast_forward_badge(passage, lang) }
                     }
                     { accessible_list(&panel) }
                 }

@@ -5,15 +5,15 @@ use std::rc::Rc;
 use faultscope_controller::Input;
 use faultscope_framework::lab::appearance::ScreenClass;
 use gloo::events::{EventListener, EventListenerOptions};
-use js_sys::Array;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, KeyboardEvent, ResizeObserver, Window};
+use web_sys::{Element, KeyboardEvent, Window};
 use yew::NodeRef;
 use yew::html::Scope;
 
 use super::{LabPage, Msg};
 use crate::components::diagram::{DiagramCanvas, test_api};
+use crate::platform::size_observer::SizeObserver;
 use crate::platform::{embed, host};
 use crate::shortcuts;
 use crate::state::preferences::{REDUCED_MOTION_QUERY, media_matches};
@@ -29,14 +29,8 @@ const CRAMPED_QUERY: &str = "(min-width: 761px) and (min-height: 641px) and (max
 /// The lab page's event listeners, which are removed on drop.
 pub(super) struct WindowListeners {
     _listeners: Vec<EventListener>,
-    sizes: Option<SizeObserver>,
+    _sizes: Option<SizeObserver>,
     timeline: Option<Element>,
-}
-
-/// A `ResizeObserver` and the callback it needs kept alive.
-struct SizeObserver {
-    observer: ResizeObserver,
-    _callback: Closure<dyn FnMut(Array)>,
 }
 
 impl WindowListeners {
@@ -71,8 +65,11 @@ impl WindowListeners {
             }));
         }
         install_test_api(canvas);
-        let sizes = observe_sizes(link.clone(), canvas, timeline);
-        Some(Self { _listeners: listeners, sizes, timeline: timeline.cast() })
+        let link = link.clone();
+        let sizes = SizeObserver::new(&[canvas.node.cast(), timeline.cast()], move || {
+            link.send_message(Msg::Resized);
+        });
+        Some(Self { _listeners: listeners, _sizes: sizes, timeline: timeline.cast() })
     }
 
     /// Returns whether this timeline element is the observed one. Each layout creates its own.
@@ -83,9 +80,6 @@ impl WindowListeners {
 
 impl Drop for WindowListeners {
     fn drop(&mut self) {
-        if let Some(sizes) = &self.sizes {
-            sizes.observer.disconnect();
-        }
         test_api::remove("faultscope_targets");
         test_api::remove("faultscope_scene_svg");
         test_api::remove("faultscope_memory");
@@ -101,15 +95,6 @@ fn key_listener(window: &Window, link: Scope<LabPage>) -> EventListener {
             link.send_message(Msg::Input(Input::Shortcut(shortcut)));
         }
     })
-}
-
-fn observe_sizes(link: Scope<LabPage>, canvas: &DiagramCanvas, timeline: &NodeRef) -> Option<SizeObserver> {
-    let callback = Closure::<dyn FnMut(Array)>::new(move |_| link.send_message(Msg::Resized));
-    let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
-    for element in [canvas.node.cast::<Element>(), timeline.cast::<Element>()].into_iter().flatten() {
-        observer.observe(&element);
-    }
-    Some(SizeObserver { observer, _callback: callback })
 }
 
 fn install_test_api(canvas: &Rc<DiagramCanvas>) {

@@ -19,9 +19,10 @@ use super::sections;
 enum Stream {
     Opcodes,
     Labels,
-    Functions,
-    Locals,
-    Offsets,
+    LocalReads,
+    LocalWrites,
+    LoadOffsets,
+    StoreOffsets,
     Constants,
     WideConstants,
 }
@@ -31,21 +32,22 @@ const STREAM_COUNT: usize = Stream::WideConstants as usize + 1;
 /// The highest opcode for which [`operands`] is not empty.
 const LAST_OPCODE: u8 = 0x42;
 
-/// Returns the stream of each LEB128 operand of an instruction. Operands that the opcode predicts stay with it.
+/// Returns the stream of each LEB128 operand of an instruction. Those that nearby opcodes predict stay with them.
 fn operands(opcode: u8) -> &'static [Stream] {
     match opcode {
-        // block, loop, if, global.get, global.set
-        0x02..=0x04 | 0x23 | 0x24 => &[Stream::Opcodes],
+        // block, loop, if, call, global.get, global.set
+        0x02..=0x04 | 0x10 | 0x23 | 0x24 => &[Stream::Opcodes],
         // br, br_if
         0x0c | 0x0d => &[Stream::Labels],
-        // call
-        0x10 => &[Stream::Functions],
         // call_indirect
         0x11 => &[Stream::Opcodes, Stream::Opcodes],
-        // local.get, local.set, local.tee
-        0x20..=0x22 => &[Stream::Locals],
+        // local.get
+        0x20 => &[Stream::LocalReads],
+        // local.set, local.tee
+        0x21 | 0x22 => &[Stream::LocalWrites],
         // Loads and stores have an alignment and an offset.
-        0x28..=0x3e => &[Stream::Opcodes, Stream::Offsets],
+        0x28..=0x35 => &[Stream::Opcodes, Stream::LoadOffsets],
+        0x36..=0x3e => &[Stream::Opcodes, Stream::StoreOffsets],
         // i32.const
         0x41 => &[Stream::Constants],
         // i64.const
@@ -97,7 +99,7 @@ mod tests {
         let code = [0x20, 7, 0x28, 2, 0x80, 1, 0x0b, 0x10];
         let (before, after) = (b"\0asm\x01\0\0\0\x0a\x08", [11, 1, 0]);
         let packed = pack(&[before.as_slice(), &code, &after].concat()).unwrap();
-        let lengths = [5, 0, 0, 1, 2, 0, 0, 10, 3].map(u32::to_le_bytes).concat();
+        let lengths = [5, 0, 1, 0, 2, 0, 0, 0, 10, 3].map(u32::to_le_bytes).concat();
         let streams = [0x20, 0x28, 2, 0x0b, 0x10, 7, 0x80, 1];
         assert_eq!(packed, [lengths.as_slice(), &streams, before, &after].concat());
         assert!(pack(before).is_err() && pack(&before[..8]).is_err());

@@ -1,4 +1,4 @@
-//! Generates the course page: contents, units, and how to hand in and grade exercises. It is built from
+//! Generates the course page: contents, units, textbooks, and how to hand in and grade work. It is built from
 //! [`SOURCE`] and the output of `faultscope labs --json`, and does not load the app.
 
 use std::path::Path;
@@ -7,9 +7,9 @@ use anyhow::{Context, Result, bail, ensure};
 use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
-use super::static_page;
 use super::text::{Labels, escape_html, field, fields, render_bilingual, render_entry, render_heading};
-use crate::labs::{Lab, Lesson, POSTER_VARIANTS};
+use super::{static_page, textbooks};
+use crate::labs::{Lab, Lesson, POSTER_VARIANTS, Skill};
 use crate::workspace;
 
 pub(super) const FILE_NAME: &str = "course.html";
@@ -26,10 +26,33 @@ struct Unit<'a> {
 
 pub(super) fn write(site: &Path, labs: &[Lab]) -> Result<()> {
     let source = fs::read_to_string(workspace::root().join(SOURCE))?;
-    static_page::write(site, FILE_NAME, &render_body(&source, labs).context(SOURCE)?)
+    let books = render_books(labs).context(textbooks::SOURCE)?;
+    static_page::write(site, FILE_NAME, &render_body(&source, labs, books).context(SOURCE)?)
 }
 
-fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
+/// The HTML of an unnumbered section after the units.
+struct Appendix {
+    contents_item: String,
+    section: String,
+}
+
+impl Appendix {
+    fn new(entry: &Entry<'_>, section: String) -> Result<Self> {
+        let title = render_entry(field(entry, "title")?)?;
+        Ok(Self {
+            contents_item: format!("<li><b></b><a href=\"#{}\">{title}</a></li>\n", entry.rest),
+            section,
+        })
+    }
+}
+
+fn render_books(labs: &[Lab]) -> Result<Vec<Appendix>> {
+    let source = fs::read_to_string(workspace::root().join(textbooks::SOURCE))?;
+    let (books, labels) = (parse(&source)?, Labels::load()?);
+    books.iter().map(|book| Appendix::new(book, textbooks::render_book(book, labs, &labels)?)).collect()
+}
+
+fn render_body(source: &str, labs: &[Lab], mut appendices: Vec<Appendix>) -> Result<String> {
     let (entries, labels) = (parse(source)?, Labels::load()?);
     let (mut head, mut units, mut guides) = (String::new(), Vec::new(), Vec::new());
     for entry in &entries {
@@ -55,9 +78,12 @@ fn render_body(source: &str, labs: &[Lab]) -> Result<String> {
     let exercise = units.iter().flat_map(|unit| &unit.lessons).find(|(_, lesson)| lesson.has_exercise);
     let exercise = exercise.map(|(lab, lesson)| format!("{}/{}", lab.id, lesson.id));
     for guide in guides {
-        let title = render_entry(field(guide, "title")?)?;
-        contents += &format!("<li><b></b><a href=\"#{}\">{title}</a></li>\n", guide.rest);
-        sections += &render_guide(guide, exercise.as_deref().context("no assigned lesson has an exercise")?)?;
+        let exercise = exercise.as_deref().context("no assigned lesson has an exercise")?;
+        appendices.push(Appendix::new(guide, render_guide(guide, exercise)?)?);
+    }
+    for appendix in appendices {
+        contents += &appendix.contents_item;
+        sections += &appendix.section;
     }
     Ok(format!(
         "{head}<p class=\"bar\"><small>{} <span class=\"count\"></span></small></p>\n\
@@ -129,7 +155,7 @@ impl<'a> Unit<'a> {
         ))
     }
 
-    /// Renders a lab's picture beside its assigned lessons, with the other lessons collapsed.
+    /// Renders a lab's picture beside its assigned lessons and its skills, with the other lessons collapsed.
     fn render_lab(&self, lab: &Lab, labels: &Labels) -> Result<String> {
         let assigned = self.lessons.iter().filter(|(owner, _)| owner.id == lab.id).map(|(_, lesson)| *lesson);
         let mut lists = render_lessons(lab, assigned, labels)?;
@@ -139,6 +165,7 @@ impl<'a> Unit<'a> {
             let list = render_lessons(lab, further.into_iter(), labels)?;
             lists += &format!("<details><summary>{summary}</summary>\n{list}</details>\n");
         }
+        lists += &render_skills(lab, labels)?;
         // The style sheet shows one poster, and lazy loading fetches only that one.
         let posters = POSTER_VARIANTS.map(|(language, theme, extension)| {
             let source = format!("./posters/{}.{extension}", lab.id);
@@ -183,6 +210,24 @@ fn render_lessons<'a>(
     Ok(format!("<ol>\n{items}</ol>\n"))
 }
 
+/// Renders links to a lab's skills. Fails if a skill's lesson is unknown, because no textbook could list that skill.
+fn render_skills(lab: &Lab, labels: &Labels) -> Result<String> {
+    let mut links = Vec::new();
+    for skill @ Skill { id, lesson, .. } in &lab.skills {
+        ensure!(
+            lab.lesson(lesson).is_some(),
+            "the skill “{}/{id}” names the unknown lesson “{lesson}”",
+            lab.id
+        );
+        links.push(textbooks::render_skill_link(lab, skill));
+    }
+    if links.is_empty() {
+        return Ok(String::new());
+    }
+    let label = labels.get("practice")?;
+    Ok(format!("<div class=\"skills\"><h4 class=\"label\">{label}</h4>{}</div>\n", links.join(" · ")))
+}
+
 /// Estimates a lesson's duration: 30 s per step, 30 s more per question and two minutes for an exercise.
 fn estimate_minutes(lesson: &Lesson) -> usize {
     (lesson.steps + lesson.questions).div_ceil(2) + 2 * usize::from(lesson.has_exercise)
@@ -196,7 +241,10 @@ fn render_guide(entry: &Entry<'_>, exercise: &str) -> Result<String> {
         let commands: String = commands.map(|line| format!("<code>{}</code>", escape_html(&line))).collect();
         steps += &format!("<li>{}{commands}</li>\n", render_entry(step)?);
     }
-    let heading = render_heading(entry, "h2")?;
+    let mut heading = render_heading(entry, "h2")?;
+    for link in fields(entry, "link") {
+        heading += &format!("<p><a href=\"{}\">{}</a></p>\n", escape_html(link.rest), render_entry(link)?);
+    }
     Ok(format!("<section id=\"{}\">\n{heading}<ol class=\"steps\">\n{steps}</ol>\n</section>\n", entry.rest))
 }
 
@@ -211,7 +259,7 @@ mod tests {
         let unit = format!("unit x\n{lines}{HEADING}  objective\n    en: O\n    zh: 标\n  reading A & B\n");
         let guide =
             format!("guide g\n{HEADING}  step\n    en: S\n    zh: 步\n    command grade {{exercise}}\n");
-        render_body(&format!("{unit}{guide}"), &[test_lab()])
+        render_body(&format!("{unit}{guide}"), &[test_lab()], Vec::new())
     }
 
     #[test]
@@ -232,6 +280,15 @@ mod tests {
             page.contains("\"a/one\" data-former-ids=\"a/first\">") && page.contains("\"a/two\">"),
             "{page}"
         );
+    }
+
+    #[test]
+    fn unit_links_skills_whose_lessons_must_exist() {
+        assert!(render_course("  labs a\n").unwrap().contains("\"./#practice:a/s\""));
+        let mut lab = test_lab();
+        lab.skills[0].lesson = "three".to_owned();
+        let error = render_skills(&lab, &Labels::load().unwrap()).unwrap_err();
+        assert_eq!(error.to_string(), "the skill “a/s” names the unknown lesson “three”");
     }
 
     #[test]

@@ -104,7 +104,7 @@ impl Step {
     /// Returns the programs that the user must install for this step.
     pub(super) fn external_tools(self) -> &'static [&'static str] {
         match self {
-            Self::Hosts => &["node", "npm", "python3", "mdbook"],
+            Self::Hosts => &["node", "npm", "python3", "mdbook", "quarto"],
             Self::Engines => &["node", "npm", "firefox", "geckodriver", "WebKitWebDriver", "xvfb-run"],
             Self::Trunk => &["trunk"],
             Self::Deny | Self::Advisories => &["cargo-deny"],
@@ -152,6 +152,7 @@ impl Step {
             Self::Browser => runner.with_tier(runner.tier().max(Tier::Full)).run_tests(
                 browser_test_command()?
                     .env("FAULTSCOPE_MERMAID", faultscope_npm::MERMAID.ensure_installed()?)
+                    .env("FAULTSCOPE_SCORM", faultscope_npm::SCORM_AGAIN.ensure_installed()?)
                     .env("FAULTSCOPE_AXE", faultscope_npm::AXE.ensure_installed()?),
             ),
             Self::Hosts => integration::test_hosts(runner),

@@ -115,7 +115,8 @@ impl Controller {
                 LessonState::Failed(unknown_name_message(strings::UNKNOWN_LESSON, id, &known, lang));
             return;
         };
-        if self.clip.is_some() && run != RunSpec::new(&run.lab, &run.variant) {
+        if self.clip.is_some() && !self.environment.is_lab_link && run != RunSpec::new(&run.lab, &run.variant)
+        {
             self.notice = Some(strings::LESSON_HAS_OWN_RUN.fill(lang, &[("run", &run.to_string())]).into());
         }
         self.load_lesson(source, None);

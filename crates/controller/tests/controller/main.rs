@@ -14,5 +14,6 @@ mod opening;
 mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]
 mod pacing_recording;
+mod practice;
 mod undo;
 mod user_lessons;

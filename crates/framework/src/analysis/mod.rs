@@ -13,7 +13,7 @@ pub mod explore;
 pub mod failure_report;
 pub mod fault_level;
 pub mod grade;
-mod random_stream;
+pub mod random_stream;
 pub mod shrink;
 pub mod statistics;
 pub mod swarm;

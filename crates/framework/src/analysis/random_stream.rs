@@ -1,23 +1,24 @@
-//! A deterministic sequence of random draws for generating trials.
+//! A deterministic sequence of random draws for generating trials and questions.
 
 use std::ops::Range;
 
 use faultscope_sim::KeyedRandom;
 
 /// The random stream of one seed and purpose.
-pub(super) struct RandomStream {
+pub struct RandomStream {
     seed: u64,
     purpose: &'static str,
     count: u64,
 }
 
 impl RandomStream {
-    pub(super) const fn new(seed: u64, purpose: &'static str) -> Self {
+    /// Creates a stream that is independent of those for other purposes.
+    pub const fn new(seed: u64, purpose: &'static str) -> Self {
         Self { seed, purpose, count: 0 }
     }
 
     /// Returns a uniform value in `range`, or its start if it is empty.
-    pub(super) fn in_range(&mut self, range: Range<u64>) -> u64 {
+    pub fn in_range(&mut self, range: Range<u64>) -> u64 {
         self.count += 1;
         KeyedRandom::new(self.seed, self.purpose, 0, self.count).in_range(&range)
     }
@@ -31,12 +32,12 @@ impl RandomStream {
     }
 
     /// Returns `true` with probability `1 / count`.
-    pub(super) fn one_in(&mut self, count: u64) -> bool {
+    pub fn one_in(&mut self, count: u64) -> bool {
         self.in_range(0..count) == 0
     }
 
     /// Returns a uniformly chosen item, or `None` if there are none.
-    pub(super) fn choose<T: Clone>(&mut self, items: &[T]) -> Option<T> {
+    pub fn choose<T: Clone>(&mut self, items: &[T]) -> Option<T> {
         items.get(self.in_range(0..items.len() as u64) as usize).cloned()
     }
 }

@@ -125,7 +125,11 @@ fn assign_zones(mut node_configs: Vec<NodeSpec>, zones: u64) -> Vec<NodeSpec> {
     node_configs
 }
 
-pub(crate) fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Result<(), OpenError> {
+/// Checks that each action is valid for the nodes that exist at its time.
+///
+/// # Errors
+/// Returns an [`OpenError`] that names the first invalid action.
+pub fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Result<(), OpenError> {
     let mut servers = config.servers.len();
     for scheduled in actions {
         validate_action(config, &scheduled.action, |id| {

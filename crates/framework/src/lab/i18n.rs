@@ -74,7 +74,7 @@ pub struct LocalizedString {
 
 impl LocalizedString {
     /// Creates a string by calling `text` for each language.
-    pub(crate) fn from_fn(text: &dyn Fn(Lang) -> String) -> Self {
+    pub fn from_fn(text: &dyn Fn(Lang) -> String) -> Self {
         Self { en: text(Lang::En), zh: text(Lang::Zh) }
     }
 

@@ -21,8 +21,8 @@ use faultscope_core::NodeId;
 use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
-pub use node_names::NodeName;
 pub(crate) use node_names::push_name;
+pub use node_names::{NodeName, node_name};
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;

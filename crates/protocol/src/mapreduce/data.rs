@@ -1,5 +1,6 @@
 //! Block and task identifiers, and the map, partition and reduce functions.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use serde::{Serialize, Serializer};
 pub type Lines = Arc<[Arc<str>]>;
 
 /// The identifier of a block.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BlockId {
     /// An input block, by zero-based index.
     Text(u16),
@@ -25,6 +26,26 @@ pub enum BlockId {
         /// The zero-based index of the chunk within that attempt's output.
         chunk: u16,
     },
+}
+
+/// The derived order, as one comparison. The master searches sets of blocks after every input.
+impl Ord for BlockId {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        let key = |block: &Self| match *block {
+            Self::Text(number) => u128::from(number),
+            Self::Output { job, part, attempt, chunk } => [part, attempt, chunk]
+                .into_iter()
+                .fold(u128::from(job) + 1, |key, field| key << u16::BITS | u128::from(field)),
+        };
+        key(self).cmp(&key(other))
+    }
+}
+
+impl PartialOrd for BlockId {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 /// Numbers blocks from 1 and names partitions by letter: `2` is an input block, and `A1.2` is the second

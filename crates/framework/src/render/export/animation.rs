@@ -150,7 +150,7 @@ fn lesson_frames(
     // The longest caption determines the height of every frame.
     let (mut captions, mut first_pass) = (Vec::new(), (session.fork(), player.clone()));
     while first_pass.1.next(&mut first_pass.0)? {
-        captions.push(wrap(&first_pass.1.narration(options.lang), font, options.width - 2.0 * TEXT_MARGIN));
+        captions.push(font.wrap(&first_pass.1.narration(options.lang), options.width - 2.0 * TEXT_MARGIN));
     }
     let caption_height = captions.iter().map(Vec::len).max().unwrap_or(0) as f64 * CAPTION_LINE_HEIGHT;
     let mut merged = MergedFrames { frame_ms, ..MergedFrames::default() };
@@ -192,23 +192,6 @@ fn lesson_frames(
         add_frame(&session, None, (MIN_READING_MS + text_bytes * READING_MS_PER_BYTE) / frame_ms)?;
     }
     merged.into_svg()
-}
-
-/// Breaks text into lines of at most `width` pixels, at spaces and between Chinese characters.
-fn wrap(text: &str, font: TextStyle, width: f64) -> Vec<String> {
-    let can_precede_break = |ch: char| ch == ' ' || ch >= '\u{2E80}';
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_inclusive(can_precede_break) {
-        // Closing punctuation may overhang the margin, so that no line starts with it.
-        let is_punctuation = word.starts_with(['，', '。', '；', '：', '？', '！', '、', '）', '”']);
-        match lines.last_mut() {
-            Some(line) if is_punctuation || font.width_of(line) + font.width_of(word.trim_end()) <= width => {
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
 }
 
 /// Draws the count of an accelerated repetition at the bottom of the diagram.
@@ -396,13 +379,6 @@ mod tests {
         }
         let elements = merged.in_order().map(|it| (it.text.clone(), it.first, it.end)).collect();
         (elements, merged)
-    }
-
-    #[test]
-    fn captions_wrap_in_both_scripts() {
-        let font = TextStyle::sans(16.0);
-        assert_eq!(wrap("one two three", font, font.width_of("one two ")), ["one two ", "three"]);
-        assert_eq!(wrap("一二，三四五", font, font.width_of("一二") + 1.0), ["一二，", "三四", "五"]);
     }
 
     #[test]

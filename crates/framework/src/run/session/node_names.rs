@@ -1,9 +1,10 @@
 //! Role names, such as "Bank A", in place of node ids in text.
 
 use faultscope_core::NodeId;
-use faultscope_sim::{MonitorStatus, Property};
+use faultscope_sim::{MonitorStatus, Property, World};
 
 use super::Session;
+use crate::lab::Variant;
 use crate::lab::i18n::{Lang, LocalizedString};
 
 /// A custom name that a lesson's author gave to a node.
@@ -36,13 +37,7 @@ impl Session {
         }
         // Use the last simulated state, which includes nodes that join later, so that the name does not depend on
         // the cursor.
-        let world = &self.run().head().world;
-        let name_of = |node| self.variant.node_name(world, node, lang);
-        let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
-            return id.to_string();
-        };
-        let is_shared = world.nodes().any(|other| other.id != id && name_of(other) == name);
-        if is_shared { format!("{name} {id}") } else { name }
+        node_name(self.variant, &self.run().head().world, id, lang)
     }
 
     /// Replaces the node ids in generated text by [`Session::node_name`]. Ids within longer identifiers, such as
@@ -58,6 +53,16 @@ impl Session {
             property.is_violated().then(|| self.lab.describe_evidence(property.id, evidence, lang))?;
         Some(self.with_node_names(&sentence, lang))
     }
+}
+
+/// Returns the name that a lab gives a node. See [`Session::node_name`].
+pub fn node_name(variant: &dyn Variant, world: &World, id: NodeId, lang: Lang) -> String {
+    let name_of = |node| variant.node_name(world, node, lang);
+    let Some(name) = world.node(id).map(name_of).filter(|name| !name.is_empty()) else {
+        return id.to_string();
+    };
+    let is_shared = world.nodes().any(|other| other.id != id && name_of(other) == name);
+    if is_shared { format!("{name} {id}") } else { name }
 }
 
 fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {

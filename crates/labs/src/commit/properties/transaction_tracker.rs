@@ -151,12 +151,14 @@ impl TransactionTracker {
         else {
             return;
         };
-        if self.begin(*transaction, from, at_us) {
+        let history = self.histories.entry(*transaction).or_default();
+        let sum = changes.iter().fold(0_i64, |sum, change| sum.saturating_add(change.amount));
+        history.parts.insert(to, sum);
+        if history.coordinator.is_none() {
+            self.began += 1;
+            (history.order, history.coordinator, history.began_us) = (self.began, Some(from), at_us);
             events.push((*transaction, TransactionEvent::Began));
-        }
-        if let Some(history) = self.histories.get_mut(transaction) {
-            let sum = changes.iter().fold(0_i64, |sum, change| sum.saturating_add(change.amount));
-            history.parts.insert(to, sum);
+            self.prune();
         }
     }
 
@@ -262,19 +264,12 @@ impl TransactionTracker {
         }
     }
 
-    /// Starts tracking a transaction at its first PREPARE and returns whether it is new.
-    fn begin(&mut self, transaction: TransactionId, coordinator: NodeId, at_us: u64) -> bool {
-        if self.histories.get(&transaction).is_some_and(|history| history.coordinator.is_some()) {
-            return false;
-        }
-        self.began += 1;
-        let history = self.histories.entry(transaction).or_default();
-        (history.order, history.coordinator, history.began_us) = (self.began, Some(coordinator), at_us);
+    /// Forgets old, finished transactions once there are many.
+    fn prune(&mut self) {
         if self.histories.len() > PRUNE_THRESHOLD {
             let oldest = self.began.saturating_sub(MIN_RETAINED);
             self.histories.retain(|_, history| history.order > oldest || history.undecided().is_some());
         }
-        true
     }
 
     fn record_decision(

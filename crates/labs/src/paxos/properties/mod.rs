@@ -38,7 +38,7 @@ pub(super) fn progress_timeout_us(settings: &Settings) -> u64 {
 /// Checks that at most one value is chosen per instance.
 fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
-    match choice.previous.filter(|&before| before != choice.vote.value) {
+    match choice.previous {
         Some(before) => Observation::violated(evidence::Agreement {
             instance: &choice.instance,
             first: &before,

@@ -9,7 +9,8 @@ use faultscope_core::collections::PersistentMap;
 /// are cloned into every snapshot.
 #[derive(Clone, Hash)]
 pub(in crate::paxos) struct VoteTracker<V: Ord, C> {
-    /// The acceptors of each vote, as a bit set indexed by node number.
+    /// The acceptors of each vote, as a bit set indexed by node number. Votes for a chosen value can change
+    /// nothing, so they are not counted further.
     votes: PersistentMap<(u64, V), u64>,
     /// The first value chosen in each instance.
     chosen: PersistentMap<u64, C>,
@@ -27,7 +28,7 @@ pub(in crate::paxos) struct ChosenVote<V, C> {
     pub(in crate::paxos) instance: u64,
     /// The vote that has the majority.
     pub(in crate::paxos) vote: V,
-    /// The value chosen earlier in this instance, if any.
+    /// The different value that was chosen earlier in this instance, if any.
     pub(in crate::paxos) previous: Option<C>,
 }
 
@@ -47,6 +48,9 @@ impl<V: Ord + Copy, C: Copy + PartialEq> VoteTracker<V, C> {
     ) -> Option<ChosenVote<V, C>> {
         let mut choice = None;
         for (instance, vote, value) in votes {
+            if self.chosen(instance) == Some(value) {
+                continue;
+            }
             let previous = self.votes.get(&(instance, vote)).copied().unwrap_or(0);
             let voters = previous | 1 << (acceptor.number() % 64);
             if voters == previous {
@@ -59,8 +63,9 @@ impl<V: Ord + Copy, C: Copy + PartialEq> VoteTracker<V, C> {
             let previous = self.chosen(instance);
             if previous.is_none() {
                 self.chosen.insert(instance, value);
+                self.votes.remove(&(instance, vote));
             }
-            if choice.is_none() || previous.is_some_and(|previous| previous != value) {
+            if choice.is_none() || previous.is_some() {
                 choice = Some(ChosenVote { instance, vote, previous });
             }
         }

@@ -62,7 +62,7 @@ fn key_result(reply: &Reply) -> Option<KeyResult> {
 
 fn agreement(tracker: &mut AcceptanceTracker, world: World<'_>, step: Step<'_>) -> Observation {
     let Some(choice) = tracker.observe(world, step) else { return Observation::NotApplicable };
-    match choice.previous.filter(|&previous| previous != choice.vote.entry) {
+    match choice.previous {
         Some(previous) => Observation::violated(evidence::Agreement {
             instance: &choice.instance,
             first: &format_entry(&previous),

@@ -1,0 +1,49 @@
+//! Writes a gradebook as CSV (RFC 4180).
+
+use faultscope_framework::lab::i18n::Lang;
+
+use crate::{Gradebook, Points, Row, strings};
+
+impl Gradebook {
+    /// Returns a heading, one line per row, and one line without a name or score per refused file. It starts with a
+    /// byte order mark, without which Excel does not assume UTF-8.
+    pub fn to_csv(&self, lang: Lang) -> String {
+        let first = ["name", "points", "max_points", "percent"].map(str::to_owned);
+        let items =
+            (1..).zip(&self.list.items).map(|(number, item)| format!("{number}. {}", item.title.get(lang)));
+        let heading = Vec::from_iter(first.into_iter().chain(items).chain(["file".into(), "notes".into()]));
+        let blanks = vec![String::new(); heading.len() - 2];
+        let refused =
+            self.refused.iter().map(|it| [&blanks[..], &[it.file.clone(), it.error.message(lang)]].concat());
+        let rows = self.rows.iter().map(|row| self.fields(row, lang));
+        let mut csv = "\u{feff}".to_owned();
+        for fields in [heading].into_iter().chain(rows).chain(refused) {
+            csv += &Vec::from_iter(fields.iter().map(|field| quote(field))).join(",");
+            csv += "\r\n";
+        }
+        csv
+    }
+
+    fn fields(&self, row: &Row, lang: Lang) -> Vec<String> {
+        let (total, max) = (row.card.points(), self.list.max_points());
+        let number = |points: Option<Points>| points.map(|points| points.to_string()).unwrap_or_default();
+        let percent = total.map(|total| total.percent_of(max).to_string()).unwrap_or_default();
+        let mut fields = vec![row.card.work().name.to_string(), number(total), max.to_string(), percent];
+        fields.extend(self.list.items.iter().map(|item| number(row.card.item_points(item))));
+        let notes = self.notes(row);
+        let pending = total.is_none().then(|| strings::NOTE_PENDING.get(lang));
+        let notes = Vec::from_iter(pending.into_iter().chain(notes.iter().map(|note| note.get(lang))));
+        fields.extend([row.file.clone(), notes.join(" ")]);
+        fields
+    }
+}
+
+/// Quotes a field, and puts an apostrophe before anything that could start a formula (OWASP, "CSV Injection"). That
+/// includes the text after a semicolon, which separates cells in many locales.
+fn quote(field: &str) -> String {
+    let is_formula =
+        |text: &str| text.trim_start_matches([' ', '"']).starts_with(|ch| "=+-@＝＋－＠".contains(ch));
+    let parts = field.split(';').map(|part| format!("{}{part}", if is_formula(part) { "'" } else { "" }));
+    let field = Vec::from_iter(parts).join(";");
+    if field.contains([',', ';', '"']) { format!("\"{}\"", field.replace('"', "\"\"")) } else { field }
+}

@@ -1,0 +1,159 @@
+//! Grades a class's files, and finds duplicates among them.
+
+use std::sync::Arc;
+
+use faultscope_practice::{Text, text};
+use faultscope_sim::stable_hash;
+
+use crate::name::printable;
+use crate::program::without_layout;
+use crate::{Answer, Error, Name, Scorecard, Status, Task, TaskId, TaskKind, TaskList, Work, strings};
+
+/// The number of other students or files that a note names.
+const MAX_NAMED: usize = 3;
+
+/// An accepted hand-in.
+pub struct Row {
+    /// The file's name, without control characters.
+    pub file: String,
+    /// The work and its marks.
+    pub card: Scorecard,
+    /// The names of the other files with the same work.
+    copies: Vec<String>,
+    /// The hash of each program.
+    programs: Vec<(TaskId, u64)>,
+}
+
+/// A file that is not graded.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RefusedFile {
+    /// The file's name, without control characters.
+    pub file: String,
+    /// The reason.
+    pub error: Error,
+}
+
+/// The hand-ins of a class.
+pub struct Gradebook {
+    /// The teacher's assignment. Files of any other are refused.
+    pub list: Arc<TaskList>,
+    /// The accepted hand-ins, by name. Two that share a name and contradict each other both have a row.
+    pub rows: Vec<Row>,
+    /// The other files.
+    pub refused: Vec<RefusedFile>,
+}
+
+impl Gradebook {
+    /// Creates a gradebook without files.
+    pub const fn new(list: Arc<TaskList>) -> Self {
+        Self { list, rows: Vec::new(), refused: Vec::new() }
+    }
+
+    /// Accepts or refuses a file, without grading it. At most one byte more than
+    /// [`MAX_FILE_BYTES`](crate::MAX_FILE_BYTES) needs to be read.
+    pub fn add(&mut self, file: &str, content: Result<Vec<u8>, Error>) {
+        let mut file = printable(file);
+        if let Err(error) = content.and_then(|bytes| self.accept(&mut file, Work::from_file(&bytes)?)) {
+            self.refused.push(RefusedFile { file, error });
+        }
+    }
+
+    /// Of two files with the same work, keeps the one that is named after its author, so that the author does not appear
+    /// to have copied. On failure, `file` is the name of the refused one.
+    fn accept(&mut self, file: &mut String, work: Work) -> Result<(), Error> {
+        let card = Scorecard::new(self.list.clone(), work)?;
+        let (work, name) = (card.work(), card.work().name.to_string());
+        if let Some(row) = self.rows.iter_mut().find(|row| row.card.work().continues(work)) {
+            if !work.continues(row.card.work()) {
+                return Err(Error::Superseded(name, row.file.clone()));
+            }
+            if work.name.mentions_in(file) > work.name.mentions_in(&row.file) {
+                redirect(&mut self.refused, row, file);
+                std::mem::swap(&mut row.file, file);
+            }
+            if row.file != *file && !row.copies.contains(file) {
+                row.copies.push(file.clone());
+            }
+            return Err(Error::Duplicate(name, row.file.clone()));
+        }
+        for row in self.rows.extract_if(.., |row| work.continues(row.card.work())) {
+            redirect(&mut self.refused, &row, file);
+            self.refused
+                .push(RefusedFile { file: row.file, error: Error::Superseded(name.clone(), file.clone()) });
+        }
+        let programs = Vec::from_iter(work.attempts.iter().filter_map(|attempt| match &attempt.answer {
+            Answer::Program(source) => Some((attempt.task, program_hash(source))),
+            _ => None,
+        }));
+        let index = self.rows.partition_point(|row| row.card.work().name.key() <= work.name.key());
+        self.rows.insert(index, Row { file: file.clone(), card, copies: Vec::new(), programs });
+        Ok(())
+    }
+
+    /// Grades one question or simulates one run. Returns `false` if nothing was left to do.
+    pub fn step(&mut self) -> bool {
+        self.rows.iter_mut().any(|row| row.card.step())
+    }
+
+    /// Returns the number of rows that have a total.
+    pub fn graded_count(&self) -> usize {
+        self.rows.iter().filter(|row| row.card.points().is_some()).count()
+    }
+
+    /// Returns what the teacher should check before using a row's score.
+    pub fn notes(&self, row: &Row) -> Vec<Text> {
+        let (card, tasks) = (&row.card, &self.list.tasks);
+        let is_unverified = |id: &TaskId| match tasks.iter().position(|task| task.id == *id) {
+            Some(task) => card.mark(task).is_some_and(|mark| mark.status == Status::Unverified),
+            None => true,
+        };
+        let mut unverified = Vec::new();
+        for id in card.work().attempts.iter().map(|attempt| attempt.task).filter(is_unverified) {
+            unverified.extend(Some(id.to_string()).filter(|id| !unverified.contains(id)));
+        }
+        let namesakes = self.others(row).filter(|other| other.card.work().name == card.work().name);
+        let lists = [
+            (strings::NOTE_UNVERIFIED, unverified),
+            (strings::NOTE_SAME_NAME, namesakes.map(|other| other.file.clone()).take(MAX_NAMED).collect()),
+            (strings::NOTE_COPIES, row.copies.iter().take(MAX_NAMED).cloned().collect()),
+        ];
+        let notes =
+            lists.into_iter().filter(|(_, list)| !list.is_empty()).map(|(note, list)| text!(note, list));
+        notes.chain(tasks.iter().filter_map(|task| self.program_note(row, task))).collect()
+    }
+
+    /// Reports a program that equals the reference solution or another student's. It keeps its mark, because short
+    /// programs can be equal by chance.
+    fn program_note(&self, row: &Row, task: &Task) -> Option<Text> {
+        let TaskKind::Challenge(variant, _) = task.kind else { return None };
+        let program = row.programs.iter().find(|(id, _)| *id == task.id)?;
+        if program.1 == program_hash(variant.coding_task()?.solution) {
+            return Some(text!(strings::NOTE_REFERENCE, item = task.id.0));
+        }
+        let authors =
+            self.others(row).filter(|it| it.programs.contains(program)).map(|it| &it.card.work().name);
+        let others = authors.filter(|name| **name != row.card.work().name);
+        let list = Vec::from_iter(others.take(MAX_NAMED).map(ToString::to_string));
+        (!list.is_empty()).then(|| text!(strings::NOTE_SAME_PROGRAM, item = task.id.0, list))
+    }
+
+    fn others(&self, row: &Row) -> impl Iterator<Item = &Row> {
+        self.rows.iter().filter(move |other| !std::ptr::eq(*other, row))
+    }
+}
+
+/// Makes the reasons that refer to `row`'s file refer to `file`, which is graded in its place.
+fn redirect(refused: &mut [RefusedFile], row: &Row, file: &str) {
+    for refused in refused {
+        if let Error::Duplicate(name, graded) | Error::Superseded(name, graded) = &mut refused.error
+            && *graded == row.file
+            && Name::new(name).is_ok_and(|name| name == row.card.work().name)
+        {
+            file.clone_into(graded);
+        }
+    }
+}
+
+fn program_hash(source: &str) -> u64 {
+    stable_hash(&without_layout(source))
+}

@@ -1,0 +1,38 @@
+//! Assignments, hand-ins and grading, without I/O.
+//!
+//! An [`Assignment`] is a list of items that travels in a link. A [`TaskList`] resolves the items to tasks, each worth
+//! one point. A student's [`Work`] holds a name and answers, but no seeds and no scores: seeds are derived, and a
+//! [`Scorecard`] finds the scores by replay. A [`Gradebook`] does so for a class.
+//!
+//! Everything runs on the student's device, so checksums reveal damage and casual edits, not determined forgery.
+
+mod assignment;
+mod csv;
+mod error;
+pub mod exercise;
+mod gradebook;
+mod hand_in;
+mod lab_run;
+mod mark;
+mod name;
+mod place;
+pub mod program;
+mod progress;
+mod scorecard;
+pub mod scorm;
+mod strings;
+mod task;
+mod work;
+
+pub use assignment::{Assignment, Item, ItemKind};
+pub use error::Error;
+pub use gradebook::{Gradebook, RefusedFile, Row};
+pub use hand_in::{CompactWork, MAX_FILE_BYTES};
+pub use lab_run::Visit;
+pub use mark::{Mark, Points, Status};
+pub use name::Name;
+pub use place::Place;
+pub use progress::{Progress, SavedAssignments};
+pub use scorecard::Scorecard;
+pub use task::{LoadedItem, Task, TaskKind, TaskList, assignable_items};
+pub use work::{Answer, Attempt, TaskId, Work};

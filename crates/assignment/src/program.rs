@@ -1,0 +1,96 @@
+//! Checks a student's program, one run at a time.
+
+use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun};
+use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_framework::lab::{Lab, Variant, code_setting};
+use faultscope_framework::run::session::Session;
+use faultscope_practice::{Text, text};
+use faultscope_sim::RunSpec;
+
+use crate::scorecard::{Job, finished};
+use crate::{Mark, Status, strings};
+
+/// The totals of a program's runs at one fault level.
+#[derive(Default)]
+pub struct LevelTotals {
+    /// The number of runs.
+    pub runs: u64,
+    /// The number of runs without a violation in which a property was not decided.
+    pub undecided_runs: u64,
+    /// The messages and latencies of all runs.
+    pub cost: OperationCost,
+}
+
+impl LevelTotals {
+    /// Counts a run.
+    pub fn add(&mut self, run: &LevelRun) {
+        self.runs += 1;
+        self.undecided_runs += u64::from(run.is_undecided && run.violation.is_none());
+        self.cost.merge(&run.cost);
+    }
+
+    /// Returns the reason why the runs prove nothing even without a violation, if there is one.
+    pub fn inconclusive_reason(&self) -> Option<Text> {
+        match self.undecided_runs {
+            0 => (self.cost.successes == 0).then(|| text!(strings::PROGRAM_UNTESTED)),
+            count => Some(text!(strings::PROGRAM_UNDECIDED, count)),
+        }
+    }
+}
+
+/// Returns a function from a seed to the trial of the session's program. It runs for at least `until_us` microseconds.
+pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<> {
+    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
+    move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
+}
+
+/// Says that a program failed `level` for a reason or, without one, passed every level up to it.
+pub fn describe_result(level: FaultLevel, failure: Option<Text>) -> Text {
+    match failure {
+        Some(reason) => text!(strings::PROGRAM_FAILED, level = level.title(), reason),
+        None => text!(strings::PROGRAM_PASSED, level = level.title()),
+    }
+}
+
+/// Opens a program under the challenge's default settings, unless it is too large.
+pub(crate) fn open(lab: &'static Lab, variant: &dyn Variant, source: &str) -> Option<Session> {
+    let mut spec = RunSpec::new(lab.id, variant.info().id);
+    code_setting::set(&mut spec, code_setting::encode(source)?);
+    Session::at_start(lab, &spec).ok()
+}
+
+/// Returns a program without its white space and line comments, for recognising plain copies.
+pub(crate) fn without_layout(source: &str) -> String {
+    source.lines().filter_map(|line| line.split("//").next()).flat_map(str::split_whitespace).collect()
+}
+
+/// Starts checking a program at every level up to `hardest`.
+pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel, source: &str) -> Job {
+    let Some(session) = open(lab, variant, source) else {
+        let reason = text!(strings::PROGRAM_TOO_LARGE, max = code_setting::MAX_SOURCE_BYTES);
+        return finished(Mark::zero(Status::Wrong, reason));
+    };
+    let trial = trials(&session, DEFAULT_DURATION_US);
+    let (mut level, mut totals) = (FaultLevel::None, LevelTotals::default());
+    Box::new(move || {
+        let failed = move |reason| Mark::zero(Status::Wrong, describe_result(level, Some(reason)));
+        let (seed, run) = (totals.runs, level.check(trial(totals.runs)));
+        totals.add(&run);
+        if let Some(violation) = run.violation {
+            let reason = text!(strings::PROGRAM_VIOLATES, property = violation.property_id(), seed);
+            return Some(Mark { failing_run: Some((level, seed)), ..failed(reason) });
+        }
+        if totals.runs < DEFAULT_SEEDS {
+            return None;
+        }
+        match std::mem::take(&mut totals).inconclusive_reason() {
+            Some(reason) => Some(failed(reason)),
+            None if level == hardest => Some(Mark::right(0, describe_result(level, None))),
+            None => {
+                level = FaultLevel::ALL[level as usize + 1];
+                None
+            }
+        }
+    })
+}

@@ -1,0 +1,157 @@
+// The launch page of a SCORM 1.2 package. It holds the session with the platform, and shows the app in a frame. The app
+// calls `faultscopeScorm` with the JSON forms of `Launch` and `Report` in `scorm.rs`.
+
+{
+  const { app, link, texts } = document.body.dataset;
+  const [frame, bar, status, retry, back, exit] = ['iframe', 'header', 'p', '#retry', '#back', '#exit']
+    .map((selector) => document.querySelector(selector));
+
+  // Searches a window's ancestors, and then those of the window that opened them (Run-Time Environment, section 3.3.6).
+  const findApi = (view, visited = []) => {
+    if (!view || visited.includes(view)) return undefined;
+    try {
+      if (view.API?.LMSInitialize) return view.API;
+    } catch {
+      // This window has another origin, but one beyond it may not.
+    }
+    return findApi(view.parent === view ? view.opener : view.parent, [...visited, view]);
+  };
+  const api = findApi(window);
+
+  const lastError = () => new Error(`${api.LMSGetLastError()} ${api.LMSGetErrorString(api.LMSGetLastError())}`);
+  const call = (method, ...values) => {
+    if (String(api[method](...values)) !== 'true') throw lastError();
+  };
+  const get = (key) => String(api.LMSGetValue(`cmi.${key}`) ?? '');
+  const set = (key, value) => call('LMSSetValue', `cmi.${key}`, String(value));
+
+  // One of `unavailable`, `review`, `open` and `finished`.
+  let state = 'unavailable';
+  // The student, the app's latest report, the score that the platform has, and the reason why saving failed.
+  let launch, report, score, failure;
+
+  const connect = () => {
+    call('LMSInitialize', '');
+    launch = { studentId: get('core.student_id'), studentName: get('core.student_name'), suspendData: get('suspend_data') };
+    score = Number(get('core.score.raw')) || 0;
+    state = ['browse', 'review'].includes(get('core.lesson_mode')) ? 'review' : 'open';
+  };
+
+  // Returns the time since this page opened, as a `CMITimespan`.
+  const sessionTime = () => {
+    const seconds = performance.now() / 1000;
+    return [seconds / 3600, (seconds / 60) % 60, seconds % 60].map((part) => String(Math.floor(part)).padStart(2, '0')).join(':');
+  };
+
+  // Sets everything but the work. The score and status never go back, because this browser may lack an omitted program.
+  const setProgress = () => {
+    if (report?.suspendData && report.percent !== null) {
+      score = Math.max(score, report.percent);
+      for (const [key, value] of Object.entries({ raw: score, min: 0, max: 100 })) {
+        // Only the raw score is mandatory for a platform.
+        if (key === 'raw' || get('core.score._children').includes(key)) set(`core.score.${key}`, value);
+      }
+    }
+    if (!['completed', 'passed'].includes(get('core.lesson_status'))) {
+      set('core.lesson_status', report?.isComplete ? 'completed' : 'incomplete');
+    }
+    set('core.exit', 'suspend');
+    set('core.session_time', sessionTime());
+  };
+
+  const setWork = () => {
+    if (!report?.suspendData) return;
+    set('suspend_data', report.suspendData);
+    if (get('suspend_data') !== report.suspendData) throw new Error('cmi.suspend_data');
+    launch.suspendData = report.suspendData;
+  };
+
+  // Runs every step even if one fails, so that a platform that refuses the work still gets the score.
+  const attempt = (...steps) => {
+    failure = undefined;
+    for (const step of steps) {
+      try {
+        step();
+      } catch (error) {
+        failure ??= error.message;
+      }
+    }
+    render();
+  };
+
+  const save = () => {
+    if (state === 'open') attempt(setProgress, setWork, () => call('LMSCommit', ''));
+  };
+
+  const finish = () => {
+    call('LMSFinish', '');
+    state = 'finished';
+  };
+
+  // Returns the key of the message to show.
+  const messageKey = () => {
+    if (state !== 'open') return state;
+    if (failure) return 'failed';
+    if (!report) return 'loading';
+    if (report.percent === null) return 'grading';
+    if (report.missing.length > 0) return 'missing';
+    if (report.omitted.length > 0) return 'omitted';
+    if (report.suspendData) return 'saved';
+    return report.isUnreadable ? 'unreadable' : 'ready';
+  };
+
+  const render = () => {
+    const [root, appRoot] = [document, frame.contentDocument].map((page) => page?.documentElement);
+    const translations = JSON.parse(texts);
+    if (appRoot?.lang in translations) root.lang = appRoot.lang;
+    bar.style.colorScheme = appRoot?.dataset.theme ?? '';
+    const [key, text] = [messageKey(), translations[root.lang]];
+    const values = { score, reason: failure, items: report?.[key]?.join(', ') };
+    const message = text[key].replace(/\{(\w+)\}/g, (_, name) => values[name]);
+    if (status.textContent !== message) status.textContent = message;
+    bar.classList.toggle('warning', !['loading', 'grading', 'ready', 'saved', 'finished'].includes(key));
+    for (const button of [retry, back, exit]) button.textContent = text[button.id];
+    frame.hidden = state === 'finished';
+    retry.hidden = key !== 'failed';
+    exit.hidden = state !== 'open';
+    exit.disabled = key === 'grading';
+    back.hidden = frame.hidden || !appRoot?.lang || frame.contentWindow.location.hash.startsWith(`#${link}`);
+  };
+
+  const openAssignment = () => frame.contentWindow.location.replace(new URL(`${app}#${link}`, location.href));
+
+  globalThis.faultscopeScorm = {
+    // Any other assignment that is opened in the frame has nothing to do with the platform.
+    launch: (assignment) => (assignment === link ? JSON.stringify(launch) : undefined),
+    report(json) {
+      if (json === JSON.stringify(report)) return;
+      report = JSON.parse(json);
+      save();
+    },
+  };
+
+  frame.addEventListener('load', () => {
+    if (!frame.contentDocument) return; // Local files have distinct origins.
+    frame.contentWindow.addEventListener('hashchange', render);
+    new MutationObserver(render).observe(frame.contentDocument.documentElement, { attributeFilter: ['lang', 'data-theme'] });
+    render();
+  });
+  retry.addEventListener('click', save);
+  back.addEventListener('click', openAssignment);
+  exit.addEventListener('click', () => {
+    save();
+    if (!failure) attempt(finish);
+  });
+  addEventListener('online', save);
+  // Browsers may block a platform's requests at this point, which is why every answer is committed at once.
+  addEventListener('pagehide', () => {
+    if (state === 'open') attempt(setProgress, finish);
+    else if (state === 'review') attempt(finish);
+  });
+
+  if (api) attempt(connect);
+  // A platform marks an activity as completed if it ends without a status.
+  save();
+  render();
+  openAssignment();
+}

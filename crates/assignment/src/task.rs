@@ -1,0 +1,180 @@
+//! Resolves an assignment's items to tasks.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::{Lab, LessonSource, Variant};
+use faultscope_framework::run::lesson::{self, Lesson};
+use faultscope_practice::{GenerateError, Question, Skill, Text, text};
+use faultscope_sim::stable_hash;
+
+use crate::{Assignment, Error, Item, ItemKind, Points, TaskId, strings};
+
+/// The number of questions with which a skill is offered.
+const DEFAULT_QUESTIONS: u8 = 3;
+
+/// One question, exercise or challenge. It is worth one point.
+#[derive(Clone)]
+pub struct Task {
+    /// Its position in the assignment.
+    pub id: TaskId,
+    /// Its lab.
+    pub lab: &'static Lab,
+    /// What it asks.
+    pub kind: TaskKind,
+}
+
+/// What a task asks.
+#[derive(Clone)]
+pub enum TaskKind {
+    /// A generated question.
+    Question(&'static Skill),
+    /// The question in a lesson's step with this zero-based index.
+    LessonQuestion(Arc<Lesson>, usize, lesson::Question),
+    /// The goal of a lesson's last step.
+    Exercise(Arc<Lesson>),
+    /// A program for a coding task, up to a fault level.
+    Challenge(&'static dyn Variant, FaultLevel),
+}
+
+impl Task {
+    /// The number of seeds under which a generated question or an exercise is asked.
+    pub(crate) const MAX_SEEDS: usize = 2;
+
+    /// Returns the number of attempts. Only a task with a seed can be asked again once its solution is known.
+    pub const fn max_attempts(&self) -> usize {
+        match self.kind {
+            TaskKind::Question(_) => Self::MAX_SEEDS,
+            // A miss uses an attempt, but keeps the seed.
+            TaskKind::Exercise(_) => Self::MAX_SEEDS + 1,
+            TaskKind::LessonQuestion(..) | TaskKind::Challenge(..) => 1,
+        }
+    }
+
+    /// Returns the fingerprint of what is asked under `seed`, and the question if it is a generated one.
+    pub(crate) fn pose(&self, seed: u64) -> Result<(u32, Option<Question>), GenerateError> {
+        let hash = |texts: &mut dyn Iterator<Item = &Text>| {
+            texts.fold(stable_hash(&seed), |hash, text| stable_hash(&(hash, text.get(Lang::En)))) as u32
+        };
+        Ok(match &self.kind {
+            TaskKind::Question(skill) => {
+                let question = skill.generate(self.lab, seed)?;
+                let facts = question.figure.describe();
+                let labels = question.answer.choices().iter().map(|choice| &choice.label);
+                let wording = [&question.prompt, &question.assumptions];
+                let fingerprint = hash(&mut facts.iter().chain(labels).chain(wording));
+                (fingerprint, Some(question))
+            }
+            TaskKind::LessonQuestion(.., question) => {
+                (hash(&mut question.options.iter().map(|option| &option.text).chain([&question.text])), None)
+            }
+            // A run has a fingerprint of its own, and a program must pass whatever the faults are.
+            TaskKind::Exercise(_) | TaskKind::Challenge(..) => (hash(&mut std::iter::empty()), None),
+        })
+    }
+}
+
+/// An item that has been looked up.
+pub struct LoadedItem {
+    /// Its lab.
+    pub lab: &'static Lab,
+    /// Its kind and name, such as "Exercise: The first election".
+    pub title: Text,
+    /// The indices of its tasks in [`TaskList::tasks`]. There is at least one.
+    pub tasks: Range<usize>,
+}
+
+/// An assignment with everything that is needed to ask and grade it.
+pub struct TaskList {
+    /// The assignment.
+    pub assignment: Assignment,
+    /// Its items, in order.
+    pub items: Vec<LoadedItem>,
+    /// The tasks of all items, in order.
+    pub tasks: Vec<Task>,
+}
+
+impl PartialEq for TaskList {
+    fn eq(&self, other: &Self) -> bool {
+        self.assignment == other.assignment
+    }
+}
+
+type LessonReader<'a> = &'a dyn Fn(&Lab, &LessonSource) -> Option<String>;
+
+impl TaskList {
+    /// Looks up the items in a native build, which includes every lab and lesson.
+    ///
+    /// # Errors
+    /// Returns [`Error::UnknownItem`] for an item that does not exist or has no tasks.
+    pub fn new(assignment: Assignment) -> Result<Arc<Self>, Error> {
+        Self::with_lessons(assignment, &|_, source| Some(source.text.to_owned()))
+    }
+
+    /// Looks up the items, whose labs must be loaded. `read` returns the text of a lesson.
+    ///
+    /// # Errors
+    /// Returns [`Error::UnknownItem`] for an item that does not exist or has no tasks.
+    pub fn with_lessons(assignment: Assignment, read: LessonReader<'_>) -> Result<Arc<Self>, Error> {
+        let (mut items, mut tasks) = (Vec::new(), Vec::new());
+        for (number, item) in (1..).zip(assignment.items()) {
+            let unknown = || Error::UnknownItem(item.to_string());
+            let lab = faultscope_labs::lab(&item.lab).ok_or_else(unknown)?;
+            let (title, kinds) = resolve(lab, item, read).ok_or_else(unknown)?;
+            items.push(LoadedItem { lab, title, tasks: tasks.len()..tasks.len() + kinds.len() });
+            tasks.extend((1..).zip(kinds).map(|(part, kind)| Task { id: TaskId(number, part), lab, kind }));
+        }
+        Ok(Arc::new(Self { assignment, items, tasks }))
+    }
+
+    /// Returns the score of a perfect hand-in.
+    pub const fn max_points(&self) -> Points {
+        Points::whole(self.tasks.len())
+    }
+}
+
+/// Returns every item that a lab offers, with its default options and its name. `read` returns the text of a lesson.
+pub fn assignable_items(lab: &'static Lab, read: LessonReader<'_>) -> Vec<(Item, LocalizedText)> {
+    let skills = faultscope_skills::skills(lab.id)
+        .iter()
+        .map(|it| (ItemKind::Skill(DEFAULT_QUESTIONS), it.id, it.title));
+    let challenges = lab
+        .variants
+        .iter()
+        .map(|it| (ItemKind::Challenge(FaultLevel::Crashes), it.info().id, it.info().title));
+    let lessons = |kind| lab.lessons.iter().map(move |it| (kind, it.id, it.title));
+    let all = skills.chain(challenges).chain(lessons(ItemKind::Lesson)).chain(lessons(ItemKind::Exercise));
+    all.map(|(kind, id, title)| (Item { lab: lab.id.to_owned(), id: id.to_owned(), kind }, title))
+        .filter(|(item, _)| resolve(lab, item, read).is_some())
+        .collect()
+}
+
+/// Returns an item's title and tasks, if it has any.
+fn resolve(lab: &'static Lab, item: &Item, read: LessonReader<'_>) -> Option<(Text, Vec<TaskKind>)> {
+    let lesson = || Some(Arc::new(Lesson::parse(&read(lab, lab.lesson(&item.id)?)?).ok()?));
+    let (title, kinds) = match item.kind {
+        ItemKind::Skill(count) => {
+            let skill = faultscope_skills::skill(lab.id, &item.id)?;
+            (text!(strings::SKILL_ITEM, title = skill.title), vec![TaskKind::Question(skill); count.into()])
+        }
+        ItemKind::Lesson => {
+            let lesson = lesson()?;
+            let questions = lesson.steps.iter().enumerate().filter_map(|(index, step)| {
+                Some(TaskKind::LessonQuestion(lesson.clone(), index, step.question.clone()?))
+            });
+            (text!(strings::LESSON_ITEM, title = lesson.title), questions.collect())
+        }
+        ItemKind::Exercise => {
+            let lesson = lesson().filter(|it| it.steps.last().is_some_and(|step| step.goal.is_some()))?;
+            (text!(strings::EXERCISE_ITEM, title = lesson.title), vec![TaskKind::Exercise(lesson)])
+        }
+        ItemKind::Challenge(level) => {
+            let variant = lab.variant(&item.id).filter(|variant| variant.coding_task().is_some())?;
+            let title = text!(strings::CHALLENGE_ITEM, title = variant.info().title, level = level.title());
+            (title, vec![TaskKind::Challenge(variant, level)])
+        }
+    };
+    (!kinds.is_empty()).then_some((title, kinds))
+}

@@ -1,0 +1,137 @@
+//! The scoring rule, and the files that a dishonest or careless class hands in.
+
+use faultscope_assignment::{
+    Answer, Assignment, Error, MAX_FILE_BYTES, Name, Progress, Status, TaskList, Work,
+};
+use faultscope_framework::lab::i18n::Lang;
+
+use crate::{QUESTIONS, answer, completed, grade, notes, start, tasks, totals};
+
+#[test]
+fn second_attempt_is_a_new_question_for_half_a_point() {
+    let mut card = start(&tasks(QUESTIONS), "Ada");
+    assert_ne!(card.question(1, 0), card.question(1, 1));
+    for (task, is_right) in [(0, true), (1, false), (1, true), (2, false), (2, false)] {
+        assert!(!card.is_finished());
+        answer(&mut card, task, is_right);
+    }
+    assert!(card.is_finished() && (0..3).all(|task| !card.submit(task, Answer::Number(0))));
+    assert_eq!(totals(&grade(card.list(), &[card.work().to_file()])), ["Ada 1.5"]);
+}
+
+#[test]
+fn each_bad_file_has_its_reason_and_the_rest_are_graded() {
+    let list = tasks(QUESTIONS);
+    let ada = completed(&list, "Ada");
+    let last_year = TaskList::new(Assignment::new(2, "Week 1", list.assignment.items().to_vec()).unwrap());
+    let repeated = |count| Work { attempts: vec![ada.attempts[0].clone(); count], ..ada.clone() }.to_file();
+    let file = ada.to_file();
+    let (bad, reasons): (Vec<_>, Vec<_>) = [
+        (file.clone(), Error::Duplicate("Ada".into(), "0.json".into())),
+        (start(&list, "Ada").work().to_file(), Error::Superseded("Ada".into(), "0.json".into())),
+        (file.replace("Ada", "Eve"), Error::Edited("Eve".into())),
+        (file.replacen('{', "{\"score\": 100,", 1), Error::Edited("Ada".into())),
+        (repeated(3), Error::Edited("Ada".into())),
+        (repeated(1_000), Error::Damaged),
+        (file.replace("\"version\": 1", "\"version\": 2"), Error::Version),
+        (completed(&last_year.unwrap(), "Eve").to_file(), Error::Foreign("Week 1".into())),
+        (completed(&tasks("skill.ring.owner.1"), "Eve").to_file(), Error::Foreign("Week 1".into())),
+        (String::new(), Error::Damaged),
+        ("[".repeat(100_000), Error::NotHandIn),
+        (Progress::default().to_file(), Error::ProgressFile),
+        ("7".into(), Error::NotHandIn),
+        (" ".repeat(MAX_FILE_BYTES + 1), Error::TooLarge),
+    ]
+    .into_iter()
+    .unzip();
+    let book = grade(&list, &[vec![file], bad, vec![completed(&list, "Bob").to_file()]].concat());
+    assert_eq!(Vec::from_iter(book.refused.iter().map(|it| it.error.clone())), reasons);
+    assert_eq!(totals(&book), ["Ada 3", "Bob 3"]);
+    assert_eq!(notes(&book), ["Also handed in as 1.json.", ""]);
+}
+
+#[test]
+fn copy_is_refused_instead_of_the_authors_file_in_any_order() {
+    let list = tasks(QUESTIONS);
+    let work = completed(&list, "Ada Lovelace");
+    let mut paths = ["lovelaceada_7_", "Aaron Adams/", "Zoe/"].map(|it| format!("{it}{}", work.file_name()));
+    let own = paths[0].clone();
+    for _ in 0..paths.len() {
+        paths.rotate_left(1);
+        let mut book = grade(&list, &[]);
+        for path in &paths {
+            book.add(path, Ok(work.to_file().into()));
+        }
+        assert_eq!((&book.rows[0].file, book.refused.len()), (&own, 2));
+        let reason = Error::Duplicate("Ada Lovelace".into(), own.clone());
+        assert!(book.refused.iter().all(|it| it.file != own && it.error == reason), "{:?}", book.refused);
+    }
+}
+
+#[test]
+fn recomputing_the_checksum_neither_transfers_work_nor_removes_an_attempt() {
+    let list = tasks(QUESTIONS);
+    let renamed = Work { name: Name::new("Eve").unwrap(), ..completed(&list, "Ada") };
+    let mut card = start(&list, "Mallory");
+    answer(&mut card, 0, false);
+    answer(&mut card, 0, true);
+    let shortened = Work { attempts: card.work().attempts[1..].to_vec(), ..card.work().clone() };
+    let book = grade(&list, &[renamed.to_file(), shortened.to_file()]);
+    assert_eq!(totals(&book), ["Eve 0", "Mallory 0"]);
+    assert!(notes(&book)[0].starts_with("Not verified, so not scored: 1.1, 1.2 and 2.1."));
+}
+
+#[test]
+fn changed_question_is_reported_and_can_be_answered_again() {
+    let list = tasks("lesson.ring.hash-ring");
+    let mut card = start(&list, "Ada");
+    card.submit(0, Answer::Choices(vec![0]));
+    let reworded =
+        TaskList::with_lessons(list.assignment.clone(), &|_, it| Some(it.text.replace('?', " now?")));
+    let mut book = grade(&reworded.unwrap(), &[card.work().to_file()]);
+    assert!(notes(&book)[0].contains("another version"));
+    let card = &mut book.rows[0].card;
+    assert_eq!(card.mark(0).unwrap().status, Status::Unverified);
+    assert!(card.submit(0, Answer::Choices(vec![0])) && card.work().attempts.len() == 1);
+}
+
+#[test]
+fn later_copy_replaces_an_earlier_one_but_a_restart_is_reported() {
+    let list = tasks(QUESTIONS);
+    let mut card = start(&list, "Ada");
+    answer(&mut card, 0, false);
+    let earlier = card.work().to_file();
+    answer(&mut card, 0, true);
+    let book = grade(&list, &[earlier, card.work().to_file(), completed(&list, "ADA").to_file()]);
+    assert_eq!(totals(&book), ["Ada 0.5", "ADA 3"]);
+    assert_eq!(book.refused[0].error, Error::Superseded("Ada".into(), "1.json".into()));
+    assert!(notes(&book).iter().all(|note| note.starts_with("The same name has different answers")));
+}
+
+#[test]
+fn every_earlier_copy_names_the_graded_file() {
+    let mut card = start(&tasks(QUESTIONS), "Ada");
+    let files = [0, 1, 2].map(|task| {
+        answer(&mut card, task, true);
+        card.work().to_file()
+    });
+    let reasons = Vec::from_iter(grade(card.list(), &files).refused.into_iter().map(|it| it.error));
+    assert_eq!(reasons, vec![Error::Superseded("Ada".into(), "2.json".into()); 2]);
+}
+
+#[test]
+fn csv_has_no_formulas_and_no_score_for_ungraded_work() {
+    let list = tasks("skill.ring.owner.1");
+    let mut book = grade(&list, &["\t＝A(\"x\",1)", "b;+1"].map(|name| completed(&list, name).to_file()));
+    book.add("-c\r\n.json", Ok(completed(&list, "陈").to_file().into()));
+    book.add("@d", Err(Error::Damaged));
+    assert_eq!(
+        Vec::from_iter(book.to_csv(Lang::En).lines().skip(1)),
+        [
+            r#""'=A(""x"",1)",1,1,100,1,0.json,"#,
+            r#""b;'+1",1,1,100,1,1.json,"#,
+            "陈,,1,,,'-c .json,Not graded yet.",
+            ",,,,,'@d,The file is damaged or incomplete. It must be downloaded again.",
+        ]
+    );
+}

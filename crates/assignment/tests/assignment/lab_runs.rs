@@ -1,0 +1,153 @@
+//! Lessons, exercises and challenges, played as on the lab page.
+
+use faultscope_assignment::{Answer, ItemKind, Scorecard, Status, Visit, assignable_items};
+use faultscope_framework::run::attempt::AttemptState;
+use faultscope_framework::run::lesson::Player;
+use faultscope_framework::run::lesson_progress::{LessonProgress, requested_lesson};
+use faultscope_framework::run::session::Session;
+use faultscope_sim::RunSpec;
+
+use crate::{grade, notes, start, tasks, totals};
+
+/// A lab page that shows an assignment's first task.
+struct Tab {
+    visit: Visit,
+    progress: LessonProgress,
+    state: Option<AttemptState>,
+    session: Session,
+}
+
+fn open_lesson(card: &Scorecard, run: &RunSpec) -> (LessonProgress, Session) {
+    let mut session = faultscope_labs::catalogue::open_spec(run).unwrap();
+    let text = session.lab().lesson(&card.work().assignment.items()[0].id).unwrap().text;
+    let step = requested_lesson(&run.panels).map_or(1, |(_, step)| step);
+    let mut progress = LessonProgress::resume(text, step, &mut session).unwrap();
+    progress.update_goal_status(&session);
+    (progress, session)
+}
+
+impl Tab {
+    fn open(card: &Scorecard) -> Self {
+        let mut visit = Visit::new(card, 0);
+        let run = std::iter::repeat_with(|| visit.step(card)).flatten().next().unwrap();
+        let (progress, session) = open_lesson(card, &run);
+        Self { visit, progress, state: None, session }
+    }
+
+    /// Makes the solution's moves without showing it.
+    fn reach_goal(&mut self) {
+        let (mut session, mut player) = Player::new(self.session.lab(), self.progress.lesson()).unwrap();
+        while player.next(&mut session).unwrap() {}
+        self.session = player.solved_session(&session).unwrap();
+        self.progress.update_goal_status(&self.session);
+    }
+
+    /// Submits what the page shows, and returns whether there was anything.
+    fn report(&mut self, card: &mut Scorecard) -> bool {
+        let observed = self.visit.observe(card, &self.progress, self.state, &self.session);
+        let is_submitted = observed.is_some_and(|(task, _, answer)| card.submit(task, answer));
+        while card.step() {}
+        is_submitted
+    }
+}
+
+#[test]
+fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
+    let count = faultscope_testing::by_tier(1, 1, usize::MAX);
+    let mut failures = Vec::new();
+    for lab in faultscope_labs::all_labs() {
+        let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));
+        for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise).take(count) {
+            let mut card = start(&tasks(&item.to_string()), "Ada");
+            let mut tab = Tab::open(&card);
+            assert!(!tab.report(&mut card), "{item}");
+            tab.reach_goal();
+            tab.report(&mut card);
+            let review = card.submitted_run(0).map(|(run, _)| open_lesson(&card, &run).0);
+            if card.mark(0).unwrap().status != Status::Right || review.is_none_or(|it| it.has_open_goal()) {
+                failures.push(format!("{item}: {:?}", card.mark(0)));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn showing_the_solution_replaces_the_seed() {
+    let mut card = start(&tasks("exercise.raft.first-election"), "Ada");
+    let mut first = Tab::open(&card);
+    first.progress.solve(&mut first.session).unwrap();
+    assert!(first.report(&mut card) && !first.report(&mut card) && first.visit.is_replaced(&card));
+    first.progress.retry(&mut first.session).unwrap();
+    first.reach_goal();
+    assert!(!first.report(&mut card), "repeating the solution should not count");
+    card.submit(0, faultscope_assignment::exercise::answer(&first.session).unwrap());
+    while card.step() {}
+    assert_eq!(card.mark(0).unwrap().status, Status::Unverified, "the run has the first attempt's seed");
+    let mut second = Tab::open(&card);
+    second.reach_goal();
+    assert!(second.report(&mut card));
+    assert_eq!(totals(&grade(card.list(), &[card.work().to_file()])), ["Ada 0.5"]);
+}
+
+#[test]
+fn trying_every_move_gives_half_a_point_and_two_solutions_none() {
+    for (solutions, total) in ["Ada 0.5", "Ada 0.5", "Ada 0"].into_iter().enumerate() {
+        let mut card = start(&tasks("exercise.ring.hash-ring"), "Ada");
+        let mut tab = Tab { state: Some(AttemptState::Missed), ..Tab::open(&card) };
+        assert!(tab.report(&mut card) && !tab.report(&mut card));
+        for _ in 0..solutions {
+            tab.progress.solve(&mut tab.session).unwrap();
+            assert!(tab.report(&mut card));
+            tab = Tab::open(&card);
+        }
+        tab.reach_goal();
+        tab.report(&mut card);
+        assert_eq!(totals(&grade(card.list(), &[card.work().to_file()])), [total]);
+    }
+}
+
+#[test]
+fn only_the_first_response_to_a_lessons_question_counts() {
+    for (is_right, total) in [(Some(true), "Ada 1"), (Some(false), "Ada 0"), (None, "Ada 0")] {
+        let mut card = start(&tasks("lesson.raft.first-election"), "Ada");
+        for (is_right, counts) in [(is_right, true), (Some(true), false)] {
+            let mut tab = Tab::open(&card);
+            while !tab.progress.is_question_open() {
+                tab.progress.next(&mut tab.session).unwrap();
+            }
+            assert!(!tab.report(&mut card));
+            match tab
+                .progress
+                .question()
+                .unwrap()
+                .options
+                .iter()
+                .position(|it| Some(it.is_correct) == is_right)
+            {
+                Some(choice) => tab.progress.choose(choice),
+                None => tab.progress.reveal(),
+            }
+            assert_eq!(tab.report(&mut card), counts);
+        }
+        assert_eq!(totals(&grade(card.list(), &[card.work().to_file()])), [total]);
+    }
+}
+
+#[test]
+fn programs_are_checked_and_copies_are_reported() {
+    let list = tasks("challenge.playground.echo.none");
+    let solution = list.items[0].lab.variant("echo").unwrap().coding_task().unwrap().solution;
+    let programs = [("Ada", &*format!("// Mine\n{solution}")), ("Bob", "throw 1"), ("Eve", "throw  1")];
+    let files = programs.map(|(name, source)| {
+        let mut card = start(&list, name);
+        assert!(["", source].iter().all(|&source| card.submit(0, Answer::Program(source.to_owned()))));
+        card.work().to_file()
+    });
+    let book = grade(&list, &files);
+    assert_eq!(totals(&book), ["Ada 1", "Bob 0", "Eve 0"]);
+    assert!(
+        notes(&book)[0].ends_with("the reference solution.") && notes(&book)[1].ends_with("that of Eve.")
+    );
+    assert!(book.rows[1].card.submitted_run(0).unwrap().0.cursor.is_some(), "it should open at the failure");
+}

@@ -1,0 +1,129 @@
+//! A set of questions as plain text, a worksheet, its key or a Moodle question bank.
+
+mod moodle;
+mod worksheet;
+
+use std::ops::Range;
+
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_scene::push_escaped;
+
+pub use self::moodle::TooManyCorrectChoices;
+use crate::text::Localize;
+use crate::{Answer, Choice, GenerateError, PracticeLink, Question, Skill, Text, strings, text};
+
+/// Questions of one lab, grouped by skill.
+pub struct Quiz {
+    lab: &'static Lab,
+    entries: Vec<Entry>,
+}
+
+/// A question and its origin.
+pub struct Entry {
+    /// The skill that generated the question.
+    pub skill: &'static Skill,
+    /// The question's seed.
+    pub seed: u64,
+    /// The link that opens the question in the *Practice* view.
+    pub link: PracticeLink,
+    /// The question.
+    pub question: Question,
+}
+
+impl Quiz {
+    /// Generates one question for each of `lab`'s `skills` and each seed.
+    ///
+    /// # Errors
+    /// Returns [`GenerateError`] if a skill does.
+    pub fn generate(
+        lab: &'static Lab,
+        skills: impl IntoIterator<Item = &'static Skill>,
+        seeds: Range<u64>,
+    ) -> Result<Self, GenerateError> {
+        let mut entries = Vec::new();
+        for skill in skills {
+            for seed in seeds.clone() {
+                let link = PracticeLink::question(lab.id, skill.id, seed);
+                entries.push(Entry { skill, seed, link, question: skill.generate(lab, seed)? });
+            }
+        }
+        Ok(Self { lab, entries })
+    }
+
+    /// Returns the questions.
+    pub fn entries(&self) -> &[Entry] {
+        &self.entries
+    }
+}
+
+impl Entry {
+    /// Returns the skill's title with the seed.
+    pub fn name(&self) -> Text {
+        text!(strings::QUESTION_NAME, skill = self.skill.title, seed = self.seed)
+    }
+
+    /// Returns all that is needed to answer the question, as lines of plain text.
+    pub fn question_text(&self, lang: Lang) -> String {
+        let Question { prompt, assumptions, figure, answer, .. } = &self.question;
+        let mut lines = vec![prompt.localize(lang), assumptions.localize(lang)];
+        lines.extend(figure.describe().iter().map(|line| format!("  {}", line.get(lang))));
+        lines.push(answer.instruction().localize(lang));
+        lines.extend(answer.choices().iter().map(|choice| format!("  [ ] {}", choice.label.get(lang))));
+        lines.retain(|line| !line.is_empty());
+        lines.join("\n")
+    }
+
+    /// Returns a sentence that gives the answer.
+    pub fn answer_line(&self) -> Text {
+        text!(strings::THE_ANSWER, label = self.question.answer.summary())
+    }
+
+    /// Returns how the number follows, or why each choice is right or wrong.
+    pub fn explanations(&self) -> Vec<Text> {
+        let explain = |choice: &Choice| {
+            let mark = if choice.is_correct { '✓' } else { '✗' };
+            let line = text!(strings::LABELLED, label = choice.label, value = choice.explanation);
+            Text::from_fn(&|lang| format!("{mark} {}", line.get(lang)))
+        };
+        match &self.question.answer {
+            Answer::Number { explanation, .. } => vec![explanation.clone()],
+            Answer::One(choices) | Answer::Many(choices) => choices.iter().map(explain).collect(),
+        }
+    }
+
+    /// Returns the prompt and the assumptions as HTML.
+    fn statement_html(&self, lang: Lang) -> String {
+        let paragraphs = [&self.question.prompt, &self.question.assumptions].map(|text| text.get(lang));
+        paragraphs.iter().filter(|text| !text.is_empty()).map(|text| element("p", text)).collect()
+    }
+}
+
+/// Returns each wrong number that has an explanation, once.
+fn distinct_mistakes(answer: &Answer) -> Vec<&(u64, Text)> {
+    let Answer::Number { value, mistakes, .. } = answer else { return Vec::new() };
+    let mut distinct = Vec::<&(u64, Text)>::new();
+    for mistake in mistakes {
+        if mistake.0 != *value && distinct.iter().all(|(number, _)| *number != mistake.0) {
+            distinct.push(mistake);
+        }
+    }
+    distinct
+}
+
+/// Escapes text for HTML or XML.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    push_escaped(&mut escaped, text);
+    escaped
+}
+
+/// Returns an HTML or XML element that contains only text.
+fn element(tag: &str, text: &str) -> String {
+    format!("<{tag}>{}</{tag}>", escape(text))
+}
+
+/// Returns an HTML list.
+fn list(items: &[Text], lang: Lang) -> String {
+    format!("<ul>{}</ul>", String::from_iter(items.iter().map(|item| element("li", item.get(lang)))))
+}

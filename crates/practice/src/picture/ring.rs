@@ -1,0 +1,231 @@
+//! Lays out a ring: nodes on the circle if they hide nothing, and other labels around it in their true order.
+
+use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle, unit_vector};
+
+use super::{Block, ITEM_GAP, Painter};
+use crate::figure::{Item, ItemShape, Ring};
+use crate::strings;
+
+/// The greatest radius, in pixels.
+const MAX_RADIUS: f64 = 210.0;
+/// The least distance between the circle and a label around it, in pixels.
+const LABEL_DISTANCE: f64 = 16.0;
+/// The radius of the dot at an item's position, in pixels.
+const DOT_RADIUS: f64 = 4.0;
+/// The radius of that dot for a node, in pixels.
+const NODE_DOT_RADIUS: f64 = 7.0;
+/// The angle by which overlapping labels move apart in one round, in turns.
+const SPREAD_TURNS: f64 = 0.002;
+/// The number of such rounds after which the labels cannot fit.
+const MAX_SPREAD_ROUNDS: usize = 400;
+
+struct Label<'a> {
+    item: &'a Item,
+    block: Block,
+    /// The item's position, in turns.
+    turn: f64,
+    /// The label's position, in turns.
+    label_turn: f64,
+}
+
+impl Label<'_> {
+    fn is_node(&self) -> bool {
+        self.item.shape == ItemShape::Node
+    }
+
+    /// Returns whether it is drawn on a circle with this [`Circle::disc_radius`].
+    fn is_disc(&self, disc_radius: f64) -> bool {
+        self.is_node() && disc_radius > 0.0
+    }
+
+    /// Returns the label's area when it touches a circle from outside.
+    fn area(&self, center: Point, radius: f64) -> Rect {
+        let direction = unit_vector(self.label_turn);
+        let shift = |component: f64, size: f64| (component * 2.0).clamp(-1.0, 1.0) * size / 2.0;
+        let offset = Point::new(shift(direction.x, self.block.width), shift(direction.y, self.block.height));
+        self.block.around(center.polar(radius, self.label_turn) + offset)
+    }
+}
+
+fn turns(degrees: u16) -> f64 {
+    f64::from(degrees) / 360.0
+}
+
+pub(super) fn draw(painter: &mut Painter, ring: &Ring, area: Rect, shows_solution: bool) -> f64 {
+    let labels = Vec::from_iter(ring.clockwise().into_iter().map(|(degrees, item)| Label {
+        item,
+        block: measure(painter, item),
+        turn: turns(*degrees),
+        label_turn: turns(*degrees),
+    }));
+    let nodes = labels.iter().filter(|label| label.is_node());
+    let disc_radius = nodes.map(|label| label.block.width.max(label.block.height) / 2.0).fold(0.0, f64::max);
+    let circle = Some(Circle::fit(&labels, area, disc_radius))
+        .filter(|circle| circle.separates(&labels))
+        .unwrap_or_else(|| Circle::fit(&labels, area, 0.0));
+    circle.draw_arcs(painter, ring);
+    if shows_solution && !ring.solution_arcs.is_empty() {
+        circle.draw_solution(painter, ring);
+    } else {
+        circle.draw_direction(painter);
+    }
+    circle.draw_labels(painter, labels);
+    2.0 * circle.center.y - area.y
+}
+
+/// Measures an item. A node with a long name gets a smaller font, so that its disc covers less of the circle.
+fn measure(painter: &Painter, item: &Item) -> Block {
+    let em = f64::from(painter.font_size);
+    let block = painter.measure(item, 5.0 * em);
+    match &block.lines[..] {
+        [name] if item.shape == ItemShape::Node && block.width > 3.5 * em => {
+            let name = Block::new(name, TextStyle::sans(painter.font_size - 2.0).middle().bold(), f64::MAX);
+            Block { width: name.width + 0.35 * em, height: block.height, ..name }
+        }
+        _ => block,
+    }
+}
+
+/// The place and size of a ring, in pixels.
+#[derive(Clone, Copy)]
+struct Circle {
+    center: Point,
+    radius: f64,
+    /// The radius of the nodes on the circle, or 0 if they are labelled from outside like other items.
+    disc_radius: f64,
+}
+
+impl Circle {
+    /// Returns the largest circle that leaves room for the labels around it.
+    fn fit(labels: &[Label<'_>], area: Rect, disc_radius: f64) -> Self {
+        let outside = || labels.iter().filter(|label| !label.is_disc(disc_radius)).map(|label| &label.block);
+        let distance = disc_radius.max(LABEL_DISTANCE);
+        let radius = (area.width / 2.0 - distance - outside().map(|block| block.width).fold(0.0, f64::max))
+            .min(MAX_RADIUS);
+        let extent = radius + distance + outside().map(|block| block.height).fold(0.0, f64::max);
+        Self { center: area.center() + Point::new(0.0, extent), radius, disc_radius }
+    }
+
+    /// Returns whether no disc covers its neighbour.
+    fn separates(self, labels: &[Label<'_>]) -> bool {
+        let size = |label: &Label<'_>| if label.is_node() { self.disc_radius } else { DOT_RADIUS };
+        labels.iter().zip(labels.iter().cycle().skip(1)).all(|(one, other)| {
+            unit_vector(one.turn).distance(unit_vector(other.turn)) * self.radius >= size(one) + size(other)
+        })
+    }
+
+    /// Converts a length along the circle to turns.
+    fn turns_of(self, pixels: f64) -> f64 {
+        pixels / (std::f64::consts::TAU * self.radius)
+    }
+
+    fn draw_arcs(self, painter: &mut Painter, ring: &Ring) {
+        painter.pen().circle(self.center, self.radius, Style::stroke(ColorToken::Control, 3.0));
+        let width = painter.font_size / 2.0;
+        for &(start, end, tint) in &ring.arcs {
+            let length = sweep(start, end) - self.turns_of(self.disc_radius.max(NODE_DOT_RADIUS));
+            self.draw_arrow(painter, (turns(start), length), tint.stroke(), width, false);
+        }
+    }
+
+    fn draw_direction(self, painter: &mut Painter) {
+        Self { radius: 44.0, ..self }.draw_arrow(
+            painter,
+            (turns(310), turns(105)),
+            ColorToken::Quiet,
+            1.5,
+            false,
+        );
+        let block = Block::new(strings::CLOCKWISE.get(painter.lang), painter.small_font(), f64::MAX);
+        painter.write(&block, self.center, Style::fill(ColorToken::InkSoft));
+    }
+
+    fn draw_solution(self, painter: &mut Painter, ring: &Ring) {
+        let inner = Self { radius: self.radius - self.disc_radius.max(LABEL_DISTANCE) - 8.0, ..self };
+        let width = painter.font_size / 3.0;
+        for &(start, end, tint) in &ring.solution_arcs {
+            inner.draw_arrow(painter, (turns(start), sweep(start, end)), tint.stroke(), width, true);
+        }
+        let words = ring.solution.get(painter.lang);
+        let (headline, remark) =
+            words.split_once('\n').map_or((None, words), |(first, rest)| (Some(first), rest));
+        let remark = Block::new(remark, painter.small_font(), 1.6 * inner.radius);
+        let mut at = self.center;
+        if let Some(headline) = headline {
+            let block = Block::new(headline, TextStyle::sans(1.8 * painter.font_size).middle(), f64::MAX);
+            painter.write(&block, at + Point::new(0.0, -remark.height / 2.0), Style::fill(ColorToken::Ink));
+            at.y += block.height / 2.0;
+        }
+        painter.write(&remark, at, Style::fill(ColorToken::InkSoft));
+    }
+
+    /// Draws a clockwise arrow along the circle. Its start and length are in turns.
+    fn draw_arrow(
+        self,
+        painter: &mut Painter,
+        (start, length): (f64, f64),
+        color: ColorToken,
+        width: f32,
+        is_dashed: bool,
+    ) {
+        let head = 6.0 + 1.4 * width;
+        let shaft = length - self.turns_of(f64::from(head) - 1.0);
+        let [base, tip] = [shaft, length].map(|turn| self.center.polar(self.radius, start + turn));
+        let line = Style::stroke(color, width);
+        let mut pen = painter.pen();
+        pen.arc(
+            self.center,
+            self.radius,
+            start,
+            shaft.max(0.0),
+            if is_dashed { line.dashed(6.0, 3.0) } else { line },
+        );
+        pen.arrowhead(base, tip, head, head, Style::fill(color));
+    }
+
+    fn draw_labels(self, painter: &mut Painter, labels: Vec<Label<'_>>) {
+        let Self { center, radius, disc_radius } = self;
+        let (discs, mut outside): (Vec<_>, Vec<_>) =
+            labels.into_iter().partition(|label| label.is_disc(disc_radius));
+        for Label { item, block, turn, .. } in discs {
+            let block = Block { width: 2.0 * disc_radius, height: 2.0 * disc_radius, ..block };
+            painter.item(item, &block, center.polar(radius, turn));
+        }
+        let outer_radius = radius + disc_radius.max(LABEL_DISTANCE);
+        spread(&mut outside, center, outer_radius);
+        for label in &outside {
+            let (point, color) = (center.polar(radius, label.turn), label.item.tint.stroke());
+            let label_center = label.area(center, outer_radius).center();
+            let (size, fill) =
+                if label.is_node() { (NODE_DOT_RADIUS, color) } else { (DOT_RADIUS, ColorToken::Sheet) };
+            let route = [point, center.polar(outer_radius - 2.0, label.label_turn), label_center];
+            let line = Style::stroke(color, 1.2);
+            painter.pen().polyline(&route, false, line).circle(point, size, line.with_fill(fill));
+            painter.item(label.item, &label.block, label_center);
+        }
+    }
+}
+
+fn sweep(start_degrees: u16, end_degrees: u16) -> f64 {
+    turns((end_degrees + 360 - start_degrees) % 360)
+}
+
+/// Moves neighbouring labels apart until none overlap.
+fn spread(labels: &mut [Label<'_>], center: Point, radius: f64) {
+    for _ in 0..MAX_SPREAD_ROUNDS {
+        let mut has_moved = false;
+        for index in 0..labels.len() {
+            let next = (index + 1) % labels.len();
+            let is_ahead = (labels[next].label_turn - labels[index].label_turn).rem_euclid(1.0) < 0.5;
+            let [one, other] = [index, next].map(|index| labels[index].area(center, radius));
+            if next != index && is_ahead && one.inflated(ITEM_GAP).intersects(other) {
+                labels[index].label_turn -= SPREAD_TURNS;
+                labels[next].label_turn += SPREAD_TURNS;
+                has_moved = true;
+            }
+        }
+        if !has_moved {
+            return;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! The interface that a skill implements.
+
+use std::ops::Range;
+
+use faultscope_core::Protocol;
+use faultscope_framework::analysis::random_stream::RandomStream;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::LocalizedText;
+
+use crate::{Question, Simulation};
+
+/// The number of consecutive right answers that complete a skill.
+pub const STREAK_TO_COMPLETE: u8 = 3;
+
+/// The number of situations that one seed may try.
+const MAX_ATTEMPTS: u32 = 2_000;
+
+/// One kind of question.
+#[derive(Debug)]
+pub struct Skill {
+    /// The id used in links, unique within the lab.
+    pub id: &'static str,
+    /// The display name.
+    pub title: LocalizedText,
+    /// The id of the lab's lesson that teaches the skill.
+    pub lesson: &'static str,
+    /// Draws a situation and asks about it. It is called again for as long as the situation is unsuitable.
+    pub propose: fn(&mut Generator) -> Result<Question, Rejection>,
+}
+
+impl Skill {
+    /// Generates the question of `seed`, which is the same on every platform. `lab` is the skill's lab.
+    ///
+    /// # Errors
+    /// Returns [`GenerateError`] only if the skill is defective or belongs to another lab.
+    pub fn generate(&self, lab: &'static Lab, seed: u64) -> Result<Question, GenerateError> {
+        let mut random = RandomStream::new(seed, self.id);
+        let mut generator = Generator { lab, case: random.in_range(0..1 << 32), random };
+        let error = |reason| GenerateError { skill: self.id, seed, reason };
+        for _ in 0..MAX_ATTEMPTS {
+            match (self.propose)(&mut generator) {
+                Ok(question) => return Ok(question),
+                Err(Rejection::Unsuitable) => {}
+                Err(Rejection::Invalid(reason)) => return Err(error(reason)),
+            }
+        }
+        Err(error(format!("none of {MAX_ATTEMPTS} situations is suitable")))
+    }
+}
+
+/// The error returned when a skill yields no question.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the skill `{skill}` has no question for seed {seed}: {reason}")]
+pub struct GenerateError {
+    skill: &'static str,
+    seed: u64,
+    reason: String,
+}
+
+/// The reason why a situation gives no question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Rejection {
+    /// The situation is trivial, ambiguous or too large. Another one is drawn.
+    Unsuitable,
+    /// The skill used an invalid setting or action.
+    Invalid(String),
+}
+
+/// Rejects the situation unless `is_suitable`.
+///
+/// # Errors
+/// Returns [`Rejection::Unsuitable`] if it is `false`.
+pub fn require(is_suitable: bool) -> Result<(), Rejection> {
+    is_suitable.then_some(()).or_reject()
+}
+
+/// Rejects a situation that lacks something.
+pub trait OrReject<T> {
+    /// Returns the value.
+    ///
+    /// # Errors
+    /// Returns [`Rejection::Unsuitable`] if there is none.
+    fn or_reject(self) -> Result<T, Rejection>;
+}
+
+impl<T> OrReject<T> for Option<T> {
+    fn or_reject(self) -> Result<T, Rejection> {
+        self.ok_or(Rejection::Unsuitable)
+    }
+}
+
+/// A skill's source of randomness and of simulations.
+pub struct Generator {
+    lab: &'static Lab,
+    case: u64,
+    random: RandomStream,
+}
+
+impl Generator {
+    /// Returns a number below `count` that is the same for all attempts of a seed. Use it to choose the kind of
+    /// situation, so that rejections do not favour the kinds that are easy to reach.
+    pub fn case(&self, count: u64) -> u64 {
+        self.case % count.max(1)
+    }
+
+    /// Returns a uniform value in `range`, or its start if it is empty.
+    pub fn in_range(&mut self, range: Range<u64>) -> u64 {
+        self.random.in_range(range)
+    }
+
+    /// Returns `true` with probability `1 / count`.
+    pub fn one_in(&mut self, count: u64) -> bool {
+        self.random.one_in(count)
+    }
+
+    /// Returns a uniformly chosen item.
+    ///
+    /// # Errors
+    /// Returns [`Rejection::Unsuitable`] if there are none.
+    pub fn choose<T: Clone>(&mut self, items: &[T]) -> Result<T, Rejection> {
+        self.random.choose(items).or_reject()
+    }
+
+    /// Puts `items` in a uniformly chosen order.
+    pub fn shuffle<T>(&mut self, items: &mut [T]) {
+        for last in (1..items.len()).rev() {
+            items.swap(last, self.in_range(0..last as u64 + 1) as usize);
+        }
+    }
+
+    /// Boots a variant of the lab with a new seed. `spec` is a run spec without lab, seed or actions, such as
+    /// `basic;servers=5`.
+    ///
+    /// # Errors
+    /// Returns [`Rejection::Invalid`] if the lab does not accept the spec.
+    pub fn simulate<P: Protocol>(&mut self, spec: &str) -> Result<Simulation<P>, Rejection> {
+        let seed = self.in_range(0..1_000_000);
+        Simulation::boot(self.lab, &format!("{}:{spec};s{seed}", self.lab.id))
+    }
+}

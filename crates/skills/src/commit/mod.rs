@@ -1,0 +1,72 @@
+//! Skills for two-phase commit with presumed abort (Mohan, Lindsay and Obermarck 1986, section 3).
+
+mod blocked;
+mod cost;
+mod log;
+mod outcome;
+mod restart;
+mod strings;
+
+use faultscope_core::NodeId;
+use faultscope_practice::figure::{Item, Tint};
+use faultscope_practice::{Generator, OrReject, Rejection, Simulation, Skill};
+use faultscope_protocol::commit::{Commit, TransactionId};
+
+pub(crate) const SKILLS: &[Skill] = &[cost::SKILL, restart::SKILL, outcome::SKILL, blocked::SKILL];
+
+type Run = Simulation<Commit>;
+
+const COORDINATOR: NodeId = NodeId::server(1);
+/// A time within which every transaction ends if all nodes are up, in microseconds.
+const TIMEOUT_US: u64 = 450_000;
+
+fn bank_ids(count: u64) -> Vec<NodeId> {
+    (2..count as u16 + 2).map(NodeId::server).collect()
+}
+
+/// Boots an idle cluster in which a forced write takes 4 ms.
+fn boot(generator: &mut Generator, spec: &str, banks: &[NodeId]) -> Result<Run, Rejection> {
+    let settings = "transfers=0;accounts=1;prepare_work_us=0;disk_us=4000-4000";
+    let mut run = generator.simulate(&format!("{spec};participants={};{settings}", banks.len()))?;
+    run.run_for(5_000)?;
+    Ok(run)
+}
+
+/// Starts a transaction, which lets the nodes discard the records of the client's earlier ones. The lab's diagram
+/// follows the transactions of client 1.
+fn begin(
+    run: &mut Run,
+    client: u16,
+    banks: &[NodeId],
+    refuser: Option<NodeId>,
+) -> Result<TransactionId, Rejection> {
+    if let Some(bank) = refuser {
+        run.act(format!("do.{bank}.refuse"))?;
+    }
+    let banks = String::from_iter(banks.iter().map(|bank| format!(".{bank}")));
+    let client = NodeId::client(client);
+    let serial = machine(run, client).and_then(Commit::as_client).or_reject()?.next_serial;
+    run.act(format!("do.{client}.transfer.5{banks}"))?;
+    Ok(TransactionId { client, serial })
+}
+
+/// Runs until no server has anything left to do.
+fn finish(run: &mut Run) -> Result<(), Rejection> {
+    let has_finished = run.run_until(TIMEOUT_US, |world, _| {
+        world.messages_in_flight().next().is_none()
+            && world.servers().all(|node| {
+                node.machine().is_some_and(Commit::is_settled)
+                    && node.pending_writes().all(|write| !write.force)
+            })
+    });
+    has_finished.map(drop)
+}
+
+/// Returns a node's state, unless it is down.
+fn machine(run: &Run, id: NodeId) -> Option<&Commit> {
+    run.world().node(id)?.machine()
+}
+
+fn node_item(run: &Run, id: NodeId) -> Item {
+    Item::node(run.name(id), Tint::Neutral).down(machine(run, id).is_none())
+}

@@ -1,0 +1,3 @@
+//! The strings of `failover.i18n`.
+
+include!(concat!(env!("OUT_DIR"), "/failover/failover.rs"));

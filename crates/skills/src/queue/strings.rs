@@ -1,0 +1,3 @@
+//! The strings of `queue.i18n`.
+
+include!(concat!(env!("OUT_DIR"), "/queue/queue.rs"));

@@ -1,0 +1,3 @@
+//! The strings of `saga.i18n`.
+
+include!(concat!(env!("OUT_DIR"), "/saga/saga.rs"));

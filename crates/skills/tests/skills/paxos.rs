@@ -1,0 +1,30 @@
+//! Oracles for the Paxos skills, from §2.2 of "Paxos Made Simple".
+
+use faultscope_practice::Response;
+
+use crate::harness::{Shown, check_lab, label, numbers};
+
+#[test]
+fn answers_follow_the_paper() {
+    check_lab("paxos", &[("acceptances", acceptances), ("proposed-value", proposed_value)]);
+}
+
+/// Returns the numbers in an acceptor's promised ballot, accepted ballot and accepted value. An absent ballot has
+/// none, and is therefore the lowest.
+fn state(shown: &Shown<'_>, acceptor: u64) -> [Vec<u64>; 3] {
+    let row = shown.table(0).rows.iter().find(|row| numbers(label(&row[0][0])) == [acceptor]);
+    [1, 2, 3].map(|column| numbers(label(&row.expect("the row should exist")[column][0])))
+}
+
+fn acceptances(shown: &Shown<'_>) -> Response {
+    let ballot = numbers(shown.prompt)[1..3].to_vec();
+    shown.select(|name| state(shown, numbers(name)[0])[0] <= ballot)
+}
+
+fn proposed_value(shown: &Shown<'_>) -> Response {
+    let prompt = numbers(shown.prompt);
+    let promises = prompt[4..].iter().map(|&acceptor| state(shown, acceptor));
+    let [_, _, value] =
+        promises.max_by_key(|[_, ballot, _]| ballot.clone()).expect("there should be promises");
+    shown.select(|choice| numbers(choice)[0] == value.first().copied().unwrap_or(prompt[1]))
+}

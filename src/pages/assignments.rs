@@ -1,0 +1,68 @@
+//! The assignment pages: setting one, working on it, and grading the hand-ins. Their logic is in
+//! `faultscope_assignment`.
+
+mod builder;
+mod content;
+mod files;
+mod index;
+mod lab_frame;
+mod review;
+mod scorm;
+mod slice;
+mod store;
+mod student;
+mod teacher;
+mod widgets;
+
+use std::sync::Arc;
+
+use faultscope_assignment::{Place, TaskList};
+use yew::prelude::*;
+
+use self::index::Index;
+use self::student::Student;
+use self::teacher::Teacher;
+use crate::lazy::PageProps;
+use crate::platform::{focus, host, route, styles};
+use crate::strings;
+
+/// Properties of the student's and the teacher's page of one assignment.
+#[derive(Clone, PartialEq, Properties)]
+struct AssignmentProps {
+    page: PageProps,
+    list: Arc<TaskList>,
+    /// See [`Place::path`].
+    path: Vec<usize>,
+}
+
+/// The page for every fragment that starts with `assignment`.
+#[component]
+pub(crate) fn AssignmentsPage(props: &PageProps) -> Html {
+    styles::adopt("assignments", include_str!("../../static/assignments.css"));
+    let (page, lang, place) = (props.clone(), props.lang, Place::parse(&props.fragment));
+    let assignment = place.clone().ok().flatten().map(|place| place.assignment);
+    let title = assignment.as_ref().map_or(strings::ASSIGNMENTS.get(lang), |it| it.title()).to_owned();
+    let list = content::use_task_list(assignment, lang);
+    use_effect_with(title.clone(), |title| {
+        gloo::utils::document().set_title(&format!("{title} – Faultscope"));
+    });
+    use_effect_with((props.fragment.clone(), list.is_ok()), |_| {
+        gloo::utils::window().scroll_to_with_x_and_y(0.0, 0.0);
+        focus::set_by_id(widgets::HEADING_ID);
+    });
+    match (place, list) {
+        // An embed stores nothing, so a reload would lose the work.
+        _ if host::is_embedded() => {
+            let href = format!("{}#{}", route::base_url(), props.fragment);
+            let link = html! { <a class="btn primary" {href} target="_blank">{ strings::OPEN_FULL_PAGE.get(lang) }</a> };
+            html! { <main class="app assignments"><h1>{ title }</h1><p>{ link }</p></main> }
+        }
+        (Ok(None), _) => html! { <Index ..page /> },
+        (Err(error), _) => widgets::document(props, &title, widgets::alert(Some(error.message(lang)))),
+        (_, Err(placeholder)) => widgets::document(props, &title, placeholder),
+        (Ok(Some(Place { assignment, is_teacher, path })), Ok(list)) => match is_teacher {
+            true => html! { <Teacher key={assignment.to_string()} {page} {list} {path} /> },
+            false => html! { <Student key={assignment.to_string()} {page} {list} {path} /> },
+        },
+    }
+}

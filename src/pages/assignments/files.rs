@@ -1,0 +1,118 @@
+//! Choosing, dropping, reading and downloading files, and the section that exports and imports progress.
+
+use faultscope_assignment::{Error, MAX_FILE_BYTES, Progress};
+use faultscope_framework::lab::i18n::Lang;
+use js_sys::{Reflect, Uint8Array};
+use wasm_bindgen::JsValue;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use web_sys::{File, FileList, HtmlInputElement};
+use yew::prelude::*;
+
+use super::store;
+use super::widgets::{alert, button, filter_map, section};
+use crate::platform::files::download_text;
+use crate::strings;
+
+fn to_vec(files: Option<FileList>) -> Vec<File> {
+    files.iter().flat_map(|files| (0..files.length()).filter_map(|index| files.get(index))).collect()
+}
+
+fn string_property(object: &JsValue, name: &str) -> Option<String> {
+    Reflect::get(object, &name.into()).ok()?.as_string().filter(|text| !text.is_empty())
+}
+
+/// Returns a file's name, with its path if a folder was chosen. Learning platforms put the student's name there.
+pub(super) fn path(file: &File) -> String {
+    string_property(file, "webkitRelativePath").unwrap_or_else(|| file.name())
+}
+
+/// Reads a file, unless it is too large.
+pub(super) async fn read(file: &File) -> Result<Vec<u8>, Error> {
+    if file.size() > MAX_FILE_BYTES as f64 {
+        return Err(Error::TooLarge);
+    }
+    let unreadable = |error| Error::Unreadable(string_property(&error, "name").unwrap_or_default());
+    Ok(Uint8Array::new(&JsFuture::from(file.array_buffer()).await.map_err(unreadable)?).to_vec())
+}
+
+/// Downloads a file. Returns a message if the browser blocks that.
+pub(super) fn download(name: &str, media_type: &str, text: &str, lang: Lang) -> Option<String> {
+    download_text(name, media_type, text).err().map(|_| strings::DOWNLOAD_BLOCKED.get(lang).to_owned())
+}
+
+/// Renders a button that chooses files, or all files of a folder.
+pub(super) fn picker(id: &'static str, label: &str, is_folder: bool, on_files: &Callback<Vec<File>>) -> Html {
+    let onchange = on_files.reform(|event: Event| {
+        let input: HtmlInputElement = event.target_unchecked_into();
+        let files = to_vec(input.files());
+        // Reset the input so that choosing the same file again fires another event.
+        input.set_value("");
+        files
+    });
+    html! {
+        <label class="btn">
+            { label }
+            <input {id} class="visually-hidden" type="file" multiple=true webkitdirectory={is_folder} {onchange} />
+        </label>
+    }
+}
+
+/// Makes `content` take the files that are dropped on it, which the application would otherwise open as runs.
+pub(super) fn drop_target(on_files: &Callback<Vec<File>>, content: Html) -> Html {
+    let ondrop = filter_map(on_files, |event: DragEvent| {
+        let files = Some(to_vec(event.data_transfer()?.files())).filter(|files| !files.is_empty())?;
+        event.prevent_default();
+        Some(files)
+    });
+    html! { <div {ondrop}>{ content }</div> }
+}
+
+/// Imports a progress file or a hand-in. Reports its content, or the reason why it was refused.
+pub(super) fn importer(lang: Lang, on_result: Callback<Result<Progress, String>>) -> Callback<Vec<File>> {
+    Callback::from(move |files: Vec<File>| {
+        let on_result = on_result.clone();
+        spawn_local(async move {
+            on_result.emit(match &files[..] {
+                [] => return,
+                [file] => {
+                    let progress = read(file).await.and_then(|bytes| Progress::from_file(&bytes));
+                    progress
+                        .inspect(store::import)
+                        .map_err(|error| format!("{}: {}", file.name(), error.message(lang)))
+                }
+                _ => Err(strings::PROGRESS_ONE_FILE.get(lang).to_owned()),
+            });
+        });
+    })
+}
+
+/// Renders the buttons that export and import progress, with the latest result.
+pub(super) fn progress_section(
+    lang: Lang,
+    result: Option<&Result<Progress, String>>,
+    on_result: &Callback<Result<Progress, String>>,
+) -> Html {
+    let export = filter_map(on_result, move |_| {
+        download(Progress::FILE_NAME, "application/json", &store::export().to_file(), lang).map(Err)
+    });
+    let summary = result.and_then(|result| result.as_ref().ok()).map(|progress| {
+        let [lessons, skills] =
+            [&progress.lessons, &progress.streaks].map(|it| it.split_whitespace().count().to_string());
+        let count =
+            (progress.assignments.works().count() + progress.assignments.assignments().count()).to_string();
+        strings::PROGRESS_IMPORTED
+            .fill(lang, &[("lessons", &lessons), ("skills", &skills), ("assignments", &count)])
+    });
+    let content = html! {
+        <>
+            <p>{ strings::PROGRESS_HELP.get(lang) }</p>
+            <div class="button-row">
+                { button("btn export-progress", strings::PROGRESS_EXPORT.get(lang), export) }
+                { picker("import-progress", strings::PROGRESS_IMPORT.get(lang), false, &importer(lang, on_result.clone())) }
+            </div>
+            <p role="status">{ summary }</p>
+            { alert(result.and_then(|result| result.as_ref().err().cloned())) }
+        </>
+    };
+    section(strings::PROGRESS_TITLE.get(lang), content)
+}

@@ -1,0 +1,73 @@
+//! The page on which a teacher sets an assignment, and on which anyone finds those on this device.
+
+use faultscope_assignment::{Assignment, Place, Work};
+use faultscope_framework::lab::i18n::Lang;
+use yew::prelude::*;
+
+use super::builder::Builder;
+use super::widgets::{alert, document, filter_map, link, list_items, rules, section, text_form};
+use super::{files, store};
+use crate::lazy::PageProps;
+use crate::platform::route;
+use crate::strings;
+
+/// The page `#assignments`.
+#[component]
+pub(super) fn Index(props: &PageProps) -> Html {
+    let (lang, saved) = (props.lang, store::load());
+    let (error, imported) = (use_state(|| None), use_state(|| None));
+    let (set_error, set_imported) = (error.setter(), imported.setter());
+    let on_error = Callback::from(move |message| set_error.set(Some(message)));
+    let on_link = filter_map(&on_error, move |text: String| {
+        let opened = Assignment::parse(&text).map(|it| route::navigate(&Place::teacher(&it, &[])));
+        opened.err().map(|error| error.message(lang))
+    });
+    // The start of the link tells assignments with one title apart.
+    let set = saved.assignments().map(|it| {
+        html! {
+            <li>
+                { link("", &Place::teacher(&it, &[]), it.title()) }
+                <span class="muted">{ format!(" #{}{:08x}…", Assignment::PREFIX, it.id()) }</span>
+            </li>
+        }
+    });
+    let grading = html! {
+        <>
+            <ul class="bullets">{ for set }</ul>
+            { text_form("grade-link", strings::GRADING_PASTE.get(lang), strings::ASSIGNMENT_OPEN.get(lang), &on_link) }
+            { alert((*error).clone()) }
+        </>
+    };
+    let content = html! {
+        <>
+            <ol class="guide">{ list_items(&[strings::GUIDE_SET, strings::GUIDE_SEND, strings::GUIDE_GRADE], lang) }</ol>
+            { work_section(saved.works().collect(), lang) }
+            { section(strings::BUILDER_HEADING.get(lang), html! { <Builder {lang} /> }) }
+            { section(strings::GRADING_TITLE.get(lang), grading) }
+            { files::progress_section(lang, imported.as_ref(), &Callback::from(move |it| set_imported.set(Some(it)))) }
+            { rules(lang) }
+        </>
+    };
+    let on_drop = on_error.reform(move |_| strings::GRADING_NEEDS_LINK.get(lang).to_owned());
+    files::drop_target(&on_drop, document(props, strings::ASSIGNMENTS.get(lang), content))
+}
+
+/// Lists the work of the students on this device, if there is any.
+fn work_section(works: Vec<Work>, lang: Lang) -> Html {
+    if works.is_empty() {
+        return Html::default();
+    }
+    let entry = |work: Work| {
+        let (href, label) =
+            (format!("#{}", work.assignment), format!("{} · {}", work.assignment.title(), work.name));
+        // An assignment opens with the work that was stored last.
+        let onclick = move |_| {
+            _ = store::edit(|saved| saved.merge(&Work::new(work.assignment.clone(), work.name.clone())));
+        };
+        html! { <li><a {href} {onclick}>{ label }</a></li> }
+    };
+    section(
+        strings::STUDENT_YOUR_WORK.get(lang),
+        html! { <ul class="bullets">{ for works.into_iter().map(entry) }</ul> },
+    )
+}

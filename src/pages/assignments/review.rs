@@ -1,0 +1,123 @@
+//! Shows the teacher one student's marks, answers and runs.
+
+use std::rc::Rc;
+
+use faultscope_assignment::{Answer, Gradebook, Place, Row, Scorecard, Status};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_practice::{Question, Response, Text};
+use faultscope_sim::RunSpec;
+use yew::prelude::*;
+
+use super::lab_frame::LabFrame;
+use super::widgets::{alert, back_link, document, link, points, question_page, score, section};
+use crate::components::question::QuestionView;
+use crate::lazy::PageProps;
+use crate::platform::route;
+use crate::strings;
+
+/// One attempt of one student.
+pub(super) enum Review {
+    Question(Rc<Question>, Response),
+    /// A run and, for a lesson's question, the chosen option.
+    Run(Box<RunSpec>, Option<Text>),
+}
+
+impl Review {
+    /// Replays the attempt that `path` names, if it can be replayed.
+    pub(super) fn new(book: &Gradebook, path: &[usize]) -> Option<Self> {
+        let &[row, task, attempt] = path else { return None };
+        let card = &book.rows.get(row)?.card;
+        let response = card.work().attempts_at(book.list.tasks.get(task)?.id).get(attempt)?.answer.response();
+        // The response would be shown beside a question that the student never saw.
+        if response.is_some() && card.mark(task)?.status == Status::Unverified {
+            return None;
+        }
+        match card.question(task, attempt) {
+            Some(question) => Some(Self::Question(question.into(), response?)),
+            None => card.submitted_run(task).map(|(run, option)| Self::Run(run.into(), option)),
+        }
+    }
+}
+
+/// Renders the student or attempt that `path` names, if there is one.
+pub(super) fn view(
+    page: &PageProps,
+    book: &Gradebook,
+    path: &[usize],
+    review: Option<&Review>,
+) -> Option<Html> {
+    let (lang, row) = (page.lang, book.rows.get(*path.first()?)?);
+    let name = row.card.work().name.to_string();
+    let (Some(review), &[index, task, attempt]) = (review, path) else {
+        return Some(document(page, &name, marks(book, row, path, lang)));
+    };
+    let (back, mark) = (Place::teacher(&book.list.assignment, &[index]), row.card.mark(task));
+    let (lab, title) = (book.list.tasks[task].lab, format!("{name} · {}", book.list.tasks[task].id));
+    Some(match review {
+        Review::Question(question, response) => {
+            let (header, target) =
+                (html! { <span class="label">{ attempt_label(attempt, lang) }</span> }, back.clone());
+            let question = html! {
+                <QuestionView {lab} question={question.clone()} {lang} resolved_theme={page.resolved_theme} response={response.clone()}
+                    on_check={Callback::noop()} on_next={move |()| route::navigate(&target)} next_label={strings::ASSIGNMENT_BACK}
+                    {header} footer={Html::default()} />
+            };
+            question_page(page, &back, &title, question)
+        }
+        Review::Run(run, option) => {
+            let texts = mark.map(|mark| &mark.reason).into_iter().chain(option);
+            let status = texts.fold(title, |status, text| format!("{status} · {}", text.get(lang)));
+            html! { <LabFrame key={page.fragment.as_str()} page={page.clone()} run={(**run).clone()} owner={format!("review.{name}")} {back} {status} /> }
+        }
+    })
+}
+
+/// Renders a row's file name, and what the teacher should check.
+pub(super) fn notes(book: &Gradebook, row: &Row, lang: Lang) -> Html {
+    let notes = book.notes(row).into_iter().map(|note| html! { <p class="bad">{ note.get(lang) }</p> });
+    html! { <><p class="muted"><bdi>{ &row.file }</bdi></p>{ for notes }</> }
+}
+
+fn marks(book: &Gradebook, row: &Row, path: &[usize], lang: Lang) -> Html {
+    let items = book.list.items.iter().map(|item| {
+        let tasks = item.tasks.clone().map(|task| task_view(&row.card, path[0], task, lang));
+        section(item.title.get(lang), html! { <ul class="item-list">{ for tasks }</ul> })
+    });
+    html! {
+        <>
+            <div class="button-row">
+                { back_link(&Place::teacher(&book.list.assignment, &[]), lang) }
+                <b class="total">{ score(row.card.points(), book.list.tasks.len(), lang) }</b>
+            </div>
+            { notes(book, row, lang) }
+            { alert((path.len() > 1).then(|| strings::GRADING_NO_REPLAY.get(lang).to_owned())) }
+            { for items }
+        </>
+    }
+}
+
+fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
+    let (id, mark) = (card.list().tasks[task].id, card.mark(task));
+    let attempts = card.work().attempts_at(id).into_iter().enumerate();
+    let links = attempts
+        .filter(|(_, attempt)| !matches!(attempt.answer, Answer::SolutionShown | Answer::Missed))
+        .map(|(attempt, _)| {
+            link(
+                "btn",
+                &Place::teacher(&card.work().assignment, &[row, task, attempt]),
+                &attempt_label(attempt, lang),
+            )
+        });
+    html! {
+        <li>
+            <span class="muted">{ id.to_string() }</span>
+            <div>{ mark.map(|mark| mark.reason.get(lang)) }</div>
+            { for links }
+            <b>{ points(mark.map(|mark| mark.points)) }</b>
+        </li>
+    }
+}
+
+fn attempt_label(attempt: usize, lang: Lang) -> String {
+    strings::GRADING_ATTEMPT.fill(lang, &[("number", &(attempt + 1).to_string())])
+}

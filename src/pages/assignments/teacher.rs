@@ -1,0 +1,226 @@
+//! The teacher's page of one assignment: its link, and the grades of the hand-ins.
+
+use faultscope_assignment::{Error, Gradebook, Place, Row};
+use faultscope_framework::lab::i18n::Lang;
+use gloo::timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::File;
+use yew::prelude::*;
+
+use super::review::{self, Review};
+use super::scorm::PackageButton;
+use super::widgets::{alert, button, document, link, points, rules, section};
+use super::{AssignmentProps, files, slice, store};
+use crate::components::panels::copy_field::CopyField;
+use crate::platform::route;
+use crate::strings;
+
+/// A message to [`Teacher`].
+pub(super) enum Msg {
+    Add(Vec<File>),
+    /// A file's name and content.
+    Read(String, Result<Vec<u8>, Error>),
+    /// Grades for another slice of time.
+    Continue,
+    /// Stops or resumes grading.
+    Toggle,
+    Clear,
+    Download,
+}
+
+/// The page `#assignments/assignment:…`. Hand-ins are held in memory only.
+pub(super) struct Teacher {
+    book: Gradebook,
+    /// The number of files that are still being read.
+    unread: usize,
+    is_stopped: bool,
+    /// The attempt that the URL names, if any.
+    review: Option<Review>,
+    error: Option<String>,
+    timer: Option<Timeout>,
+}
+
+impl Component for Teacher {
+    type Message = Msg;
+    type Properties = AssignmentProps;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let book = Gradebook::new(ctx.props().list.clone());
+        store::edit(|saved| saved.remember(&book.list.assignment));
+        Self { book, unread: 0, is_stopped: false, review: None, error: None, timer: None }
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        match msg {
+            Msg::Add(files) => self.add(ctx, files),
+            Msg::Read(name, content) => {
+                self.unread -= 1;
+                self.book.add(&name, content);
+            }
+            Msg::Continue => _ = slice::run(&mut || self.book.step()),
+            Msg::Toggle => self.is_stopped = !self.is_stopped,
+            Msg::Clear => self.book = Gradebook::new(ctx.props().list.clone()),
+            Msg::Download => {
+                let (name, lang) =
+                    (self.book.list.assignment.file_name("grades", "csv"), ctx.props().page.lang);
+                self.error = files::download(&name, "text/csv", &self.book.to_csv(lang), lang);
+            }
+        }
+        let (link, continues) =
+            (ctx.link().clone(), self.unread == 0 && !self.is_stopped && !self.is_complete());
+        self.timer = continues.then(|| Timeout::new(0, move || link.send_message(Msg::Continue)));
+        true
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, old: &AssignmentProps) -> bool {
+        if ctx.props().path != old.path {
+            self.review = Review::new(&self.book, &ctx.props().path);
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let (AssignmentProps { page, list, path }, lang) = (ctx.props(), ctx.props().page.lang);
+        let content = review::view(page, &self.book, path, self.review.as_ref()).unwrap_or_else(|| {
+            let send = || section(strings::TEACHER_SEND.get(lang), link_view(ctx.props()));
+            // Below the link, the result of dropping files would be off the screen.
+            let content = html! {
+                <>
+                    if !self.has_files() { { send() } }
+                    { section(strings::GRADING_TITLE.get(lang), self.grading_view(ctx)) }
+                    if self.has_files() { { send() } }
+                    { rules(lang) }
+                </>
+            };
+            document(page, list.assignment.title(), content)
+        });
+        files::drop_target(&ctx.link().callback(Msg::Add), content)
+    }
+}
+
+impl Teacher {
+    fn add(&mut self, ctx: &Context<Self>, mut files: Vec<File>) {
+        // A folder includes the hidden files of its file manager.
+        files.retain(|file| !file.name().starts_with('.'));
+        (self.unread, self.is_stopped) = (self.unread + files.len(), false);
+        // New rows change the numbers by which the URL names a student.
+        route::navigate(&Place::teacher(&self.book.list.assignment, &[]));
+        let link = ctx.link().clone();
+        spawn_local(async move {
+            for file in files {
+                link.send_message(Msg::Read(files::path(&file), files::read(&file).await));
+            }
+        });
+    }
+
+    fn has_files(&self) -> bool {
+        self.unread + self.book.rows.len() + self.book.refused.len() > 0
+    }
+
+    fn is_complete(&self) -> bool {
+        self.unread == 0 && self.book.graded_count() == self.book.rows.len()
+    }
+
+    fn grading_view(&self, ctx: &Context<Self>) -> Html {
+        let (lang, link, book) = (ctx.props().page.lang, ctx.link(), &self.book);
+        let counts = [book.graded_count(), book.rows.len() + self.unread, book.refused.len()];
+        let (has_files, is_running) = (self.has_files(), self.unread > 0 || self.timer.is_some());
+        let [graded, total, refused] = counts.map(|count| count.to_string());
+        let status = strings::GRADING_STATUS
+            .fill(lang, &[("graded", &graded), ("total", &total), ("refused", &refused)]);
+        let toggle = if self.is_stopped { strings::STUDENT_CONTINUE } else { strings::GRADING_STOP };
+        html! {
+            <>
+                <div class="button-row hand-in-drop">
+                    <p>{ strings::GRADING_DROP.get(lang) }</p>
+                    { files::picker("hand-in-files", strings::GRADING_CHOOSE_FILES.get(lang), false, &link.callback(Msg::Add)) }
+                    { files::picker("hand-in-folder", strings::GRADING_CHOOSE_FOLDER.get(lang), true, &link.callback(Msg::Add)) }
+                </div>
+                <div class="button-row">
+                    <b class="grading-status" role="status" aria-busy={is_running.to_string()}>{ has_files.then_some(status) }</b>
+                    if !self.is_complete() {
+                        <progress value={graded} max={total} aria-label={strings::GRADING_TITLE.get(lang)} />
+                        { button("btn toggle-grading", toggle.get(lang), link.callback(|_| Msg::Toggle)) }
+                    }
+                    if has_files && !is_running {
+                        { button("btn primary download-csv", strings::GRADING_CSV.get(lang), link.callback(|_| Msg::Download)) }
+                        { button("btn", strings::BUILDER_CLEAR.get(lang), link.callback(|_| Msg::Clear)) }
+                    }
+                </div>
+                { alert(self.error.clone()) }
+                // Rendering a large table after every slice would take longer than grading.
+                if !is_running { { refused_view(book, lang) }{ table(book, lang) } }
+            </>
+        }
+    }
+}
+
+fn link_view(props: &AssignmentProps) -> Html {
+    let (lang, assignment) = (props.page.lang, &props.list.assignment);
+    let items = props.list.items.iter().map(|item| {
+        let points = strings::TEACHER_ITEM
+            .fill(lang, &[("lab", item.lab.title.get(lang)), ("points", &item.tasks.len().to_string())]);
+        html! { <li>{ item.title.get(lang) }{ " " }<span class="muted">{ points }</span></li> }
+    });
+    let url = format!("{}#{assignment}", route::base_url());
+    let is_local = ["file:", "http://localhost", "http://127."].iter().any(|start| url.starts_with(start));
+    html! {
+        <>
+            <ol class="numbers">{ for items }</ol>
+            <CopyField id="assignment-link" title={strings::TEACHER_LINK} help={strings::TEACHER_LINK_HELP} text={url.clone()} {lang} />
+            if is_local { <p class="note">{ strings::TEACHER_LOCAL_LINK.get(lang) }</p> }
+            <div class="button-row">
+                <a class="btn" href={url} target="_blank">{ strings::TEACHER_TRY.get(lang) }</a>
+                <PackageButton assignment={assignment.clone()} {lang} />
+            </div>
+            <p class="note">{ strings::SCORM_HELP.get(lang) }</p>
+        </>
+    }
+}
+
+fn refused_view(book: &Gradebook, lang: Lang) -> Html {
+    let files = book
+        .refused
+        .iter()
+        .map(|it| html! { <li><b dir="auto">{ &it.file }</b><p>{ it.error.message(lang) }</p></li> });
+    html! {
+        if !book.refused.is_empty() {
+            <h3>{ strings::GRADING_REFUSED.get(lang) }</h3>
+            <ul class="refused-files">{ for files }</ul>
+        }
+    }
+}
+
+fn table(book: &Gradebook, lang: Lang) -> Html {
+    let (list, title) = (&book.list, strings::GRADING_TABLE.get(lang));
+    let items = (1_u32..).zip(&list.items).map(|(number, item)| {
+        let heading = strings::GRADING_ITEM.fill(lang, &[("number", &number.to_string())]);
+        html! { <th scope="col" title={item.title.get(lang).to_owned()}>{ heading }</th> }
+    });
+    let row = |(index, row): (usize, &Row)| {
+        html! {
+            <tr>
+                <th scope="row">{ link("", &Place::teacher(&list.assignment, &[index]), &row.card.work().name.to_string()) }</th>
+                <td><b>{ points(row.card.points()) }</b></td>
+                { for list.items.iter().map(|item| html! { <td>{ points(row.card.item_points(item)) }</td> }) }
+                <td>{ review::notes(book, row, lang) }</td>
+            </tr>
+        }
+    };
+    html! {
+        if !book.rows.is_empty() {
+            <h3>{ title }</h3>
+            <div class="grade-table" role="group" aria-label={title} tabindex="0">
+                <table>
+                    <thead><tr>
+                        <th scope="col">{ strings::GRADING_NAME.get(lang) }</th>
+                        <th scope="col">{ strings::GRADING_TOTAL.fill(lang, &[("max", &list.max_points().to_string())]) }</th>
+                        { for items }
+                        <th scope="col">{ strings::GRADING_NOTES.get(lang) }</th>
+                    </tr></thead>
+                    <tbody>{ for book.rows.iter().enumerate().map(row) }</tbody>
+                </table>
+            </div>
+        }
+    }
+}

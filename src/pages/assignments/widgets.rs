@@ -1,0 +1,141 @@
+//! Markup that the assignment pages share.
+
+use faultscope_assignment::{Place, Points};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
+
+use crate::components::header_controls::{home_link, language_switch, theme_switch};
+use crate::lazy::PageProps;
+use crate::strings;
+
+/// The id of the element that takes the focus after a navigation.
+pub(super) const HEADING_ID: &str = "assignment-heading";
+
+/// Like [`Callback::filter_reform`], but without a result, as an event listener requires.
+pub(super) fn filter_map<A, B: 'static>(
+    callback: &Callback<B>,
+    map: impl Fn(A) -> Option<B> + 'static,
+) -> Callback<A> {
+    let callback = callback.clone();
+    Callback::from(move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
+}
+
+fn top_bar(page: &PageProps, start: Html) -> Html {
+    let PageProps { lang, theme, on_intent, .. } = page;
+    html! {
+        <>
+            <header class="top-bar home-page assignment-top">
+                { start }
+                <div class="toolbar">{ language_switch(*lang, on_intent) }{ theme_switch(*theme, *lang, on_intent) }</div>
+            </header>
+            { page.error_card.clone() }
+        </>
+    }
+}
+
+/// Renders a page of text and forms.
+pub(super) fn document(page: &PageProps, title: &str, content: Html) -> Html {
+    html! {
+        <div class="app home-page">
+            { top_bar(page, home_link(page.lang)) }
+            <main class="assignments">
+                if page.fragment.contains(':') {
+                    { link("label", Place::INDEX, strings::ASSIGNMENTS.get(page.lang)) }
+                }
+                <h1 id={HEADING_ID} tabindex="-1">{ title }</h1>
+                { content }
+            </main>
+        </div>
+    }
+}
+
+/// Renders the page around a question. `back` is the fragment of the page that lists it.
+pub(super) fn question_page(page: &PageProps, back: &str, title: &str, question: Html) -> Html {
+    let start = html! { <>{ back_link(back, page.lang) }<div class="breadcrumb"><h1>{ title }</h1></div></> };
+    html! { <div class="app">{ top_bar(page, start) }{ question }</div> }
+}
+
+pub(super) fn section(title: &str, content: Html) -> Html {
+    html! { <section><h2>{ title }</h2>{ content }</section> }
+}
+
+pub(super) fn link(class: &'static str, fragment: &str, label: &str) -> Html {
+    html! { <a {class} href={format!("#{fragment}")} dir="auto">{ label }</a> }
+}
+
+pub(super) fn back_link(fragment: &str, lang: Lang) -> Html {
+    link("btn assignment-back", fragment, strings::ASSIGNMENT_BACK.get(lang))
+}
+
+pub(super) fn button(class: &'static str, label: &str, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button type="button" {class} {onclick}>{ label }</button> }
+}
+
+/// Renders an error, if there is one.
+pub(super) fn alert(message: Option<String>) -> Html {
+    message.map(|message| html! { <Alert {message} /> }).unwrap_or_default()
+}
+
+#[derive(PartialEq, Properties)]
+struct AlertProps {
+    message: String,
+}
+
+/// An error that scrolls into view, since a file can be dropped anywhere on the page.
+#[component]
+fn Alert(props: &AlertProps) -> Html {
+    let node = use_node_ref();
+    use_effect_with((node.clone(), props.message.clone()), |(node, _)| {
+        let options = ScrollIntoViewOptions::new();
+        options.set_block(ScrollLogicalPosition::Nearest);
+        node.cast::<Element>()
+            .inspect(|element| element.scroll_into_view_with_scroll_into_view_options(&options));
+    });
+    html! { <p class="bad" role="alert" ref={node}>{ &props.message }</p> }
+}
+
+/// Renders a form with one text field.
+pub(super) fn text_form(id: &'static str, label: &str, action: &str, on_submit: &Callback<String>) -> Html {
+    let field = NodeRef::default();
+    let input =
+        html! { <input {id} ref={field.clone()} class="field" type="text" dir="auto" autocomplete="off" /> };
+    let onsubmit = filter_map(on_submit, move |event: SubmitEvent| {
+        event.prevent_default();
+        Some(field.cast::<HtmlInputElement>()?.value())
+    });
+    html! {
+        <form {onsubmit}>
+            <label for={id}>{ label }</label>
+            <div class="button-row">{ input }<button class="btn primary">{ action }</button></div>
+        </form>
+    }
+}
+
+pub(super) fn list_items(texts: &[LocalizedText], lang: Lang) -> Html {
+    texts.iter().map(|text| html! { <li>{ text.get(lang) }</li> }).collect()
+}
+
+/// Renders the scoring rule, and what a static page cannot do.
+pub(super) fn rules(lang: Lang) -> Html {
+    let rules = [
+        strings::SCORING_QUESTION,
+        strings::SCORING_LESSON,
+        strings::SCORING_EXERCISE,
+        strings::SCORING_CHALLENGE,
+    ];
+    let content = html! {
+        <><ul class="bullets">{ list_items(&rules, lang) }</ul><p class="limits">{ strings::ASSIGNMENT_LIMITS.get(lang) }</p></>
+    };
+    section(strings::SCORING_TITLE.get(lang), content)
+}
+
+/// Formats a score, which is unknown while it is being graded.
+pub(super) fn points(points: Option<Points>) -> String {
+    points.map_or_else(|| "…".to_owned(), |points| points.to_string())
+}
+
+/// Formats a score out of one point per task.
+pub(super) fn score(earned: Option<Points>, tasks: usize, lang: Lang) -> String {
+    strings::ASSIGNMENT_SCORE.fill(lang, &[("points", &points(earned)), ("max", &tasks.to_string())])
+}

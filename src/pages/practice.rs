@@ -1,0 +1,202 @@
+//! The *Practice* page, which asks generated questions about one lab and keeps the student's streaks.
+
+mod header;
+mod skill_list;
+
+use faultscope_controller::practice::{Request, Round};
+use faultscope_controller::url::Route;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::{LabSummary, catalogue};
+use faultscope_practice::{PracticeLink, Response, Text};
+use gloo::events::EventListener;
+use header::QuestionLink;
+use yew::prelude::*;
+
+use crate::components::error_card::{LoadFailure, load_failure_card};
+use crate::components::question::{QuestionView, adopt_styles};
+use crate::lazy::PageProps;
+use crate::platform::{embed, host, panic_screen, route};
+use crate::state::progress;
+use crate::strings;
+
+/// A message to the *Practice* page.
+pub(crate) enum Msg {
+    /// A request to show the question of a fragment, in the current history entry.
+    Open(String),
+    /// A request to show the latest fragment again, because its lab has loaded or should be fetched again.
+    Reopen,
+    LoadFailed(LoadFailure),
+    Check(Response),
+    /// A command from the embedding page.
+    Command(String),
+}
+
+/// What the page shows below its top bar.
+enum Content {
+    Loading,
+    LoadFailed(LoadFailure),
+    Invalid(Text),
+    Question(&'static LabSummary, Round),
+}
+
+/// The *Practice* page.
+pub(crate) struct PracticePage {
+    content: Content,
+    /// The fragment that was opened last.
+    fragment: String,
+    /// The route as the page left it. Any other comes from a navigation.
+    route: Route,
+    _commands: EventListener,
+}
+
+impl Component for PracticePage {
+    type Message = Msg;
+    type Properties = PageProps;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        adopt_styles();
+        let _commands = embed::listen_for_commands(ctx.link().callback(Msg::Command));
+        let mut page =
+            Self { content: Content::Loading, fragment: String::new(), route: Route::Home, _commands };
+        page.open(ctx, ctx.props().fragment.clone());
+        page
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        match (msg, &mut self.content) {
+            (Msg::Open(fragment), _) => self.open(ctx, fragment),
+            (Msg::Reopen, Content::Loading | Content::LoadFailed(_)) => self.open(ctx, self.fragment.clone()),
+            (Msg::LoadFailed(failure), Content::Loading) => self.content = Content::LoadFailed(failure),
+            (Msg::Check(response), Content::Question(_, round)) => {
+                let mut streaks = progress::streaks();
+                round.check(response, &mut streaks);
+                progress::store_streaks(&streaks);
+            }
+            (Msg::Command(command), Content::Question(_, round)) => {
+                let result = round.follow_command(&command);
+                if let Ok(Some(fragment)) = &result {
+                    self.open(ctx, fragment.clone());
+                    self.report_state();
+                }
+                host::finish_command(result.err().unwrap_or_default().get(ctx.props().lang));
+            }
+            (Msg::Command(_), _) => host::finish_command(strings::PRACTICE_CANNOT_OPEN.get(ctx.props().lang)),
+            _ => return false,
+        }
+        true
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, _old: &PageProps) -> bool {
+        let route = Route::Run(ctx.props().fragment.clone());
+        if route != self.route && route == route::current() {
+            self.open(ctx, ctx.props().fragment.clone());
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let (props, lang) = (ctx.props(), ctx.props().lang);
+        let notice = |content: Html| html! { <main class="practice-notice">{ content }</main> };
+        let content = match &self.content {
+            Content::Loading => notice(html! { <p role="status">{ strings::LOADING.get(lang) }</p> }),
+            Content::LoadFailed(failure) => {
+                let (retry, leave) =
+                    (ctx.link().callback(|()| Msg::Reopen), Callback::from(|()| route::navigate("")));
+                notice(load_failure_card(*failure, lang, &retry, &leave))
+            }
+            Content::Invalid(message) => notice(invalid_link_card(message, self.lab(), lang)),
+            Content::Question(lab, round) => view_question(ctx, lab, round),
+        };
+        html! {
+            <div class="app practice-page">
+                { header::top_bar(self.lab(), props) }
+                { props.error_card.clone() }
+                { content }
+            </div>
+        }
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        let lang = ctx.props().lang;
+        let title = match &self.content {
+            Content::Question(lab, round) => format!("{} · {}", heading(round, lang), lab.title.get(lang)),
+            _ => strings::VIEW_PRACTICE.get(lang).to_owned(),
+        };
+        gloo::utils::document().set_title(&format!("{title} – Faultscope"));
+        self.report_state();
+    }
+}
+
+impl PracticePage {
+    fn open(&mut self, ctx: &Context<Self>, fragment: String) {
+        panic_screen::set_run_spec(&fragment);
+        self.content = load(ctx, &fragment).unwrap_or_else(Content::Invalid);
+        if let Content::Question(_, round) = &self.content {
+            route::replace_fragment(&round.link().to_string());
+        }
+        (self.fragment, self.route) = (fragment, route::current());
+    }
+
+    /// Returns the lab of the fragment, even if the rest of it is invalid.
+    fn lab(&self) -> Option<&'static LabSummary> {
+        let link = PracticeLink::parse(self.fragment.split('/').next()?)?;
+        catalogue::LAB_SUMMARIES.iter().find(|lab| lab.id == link.lab)
+    }
+
+    fn report_state(&self) {
+        if let Content::Question(_, round) = &self.content
+            && host::is_embedded()
+        {
+            host::report_state(&round.embed_state(&progress::streaks()));
+        }
+    }
+}
+
+/// Generates the question of a fragment, or starts loading its lab.
+fn load(ctx: &Context<PracticePage>, fragment: &str) -> Result<Content, Text> {
+    let streaks = progress::streaks();
+    let request = Request::parse(fragment, &streaks)?;
+    let Some(lab) = catalogue::lab(request.lab.id) else {
+        ctx.link().send_future(async move {
+            let result = catalogue::load_lab(request.lab.id).await;
+            result.map_or_else(|_| Msg::LoadFailed(LoadFailure::last()), |_| Msg::Reopen)
+        });
+        return Ok(Content::Loading);
+    };
+    // Without a source of randomness, the unanswered seeds come in order.
+    let random = getrandom::u32().unwrap_or_default();
+    Ok(Content::Question(request.lab, Round::new(lab, request, &streaks, random)?))
+}
+
+fn heading(round: &Round, lang: Lang) -> String {
+    strings::PRACTICE_HEADING.fill(lang, &[("skill", round.skill.title.get(lang))])
+}
+
+fn view_question(ctx: &Context<PracticePage>, lab: &'static LabSummary, round: &Round) -> Html {
+    let PageProps { lang, resolved_theme, .. } = *ctx.props();
+    let (on_open, next) = (ctx.link().callback(Msg::Open), round.link_to(round.skill));
+    let link = round.link().to_string();
+    let header = html! {
+        <><span class="label">{ heading(round, lang) }</span><QuestionLink key={link.clone()} link={link.clone()} {lang} /></>
+    };
+    html! {
+        <QuestionView lab={round.lab} question={round.question.clone()} {lang} {resolved_theme} response={round.response.clone()}
+            on_check={ctx.link().callback(Msg::Check)} on_next={on_open.reform(move |()| next.to_string())}
+            next_label={strings::PRACTICE_ANOTHER} {header} footer={skill_list::footer(lab, round, lang, &on_open)} />
+    }
+}
+
+fn invalid_link_card(message: &Text, lab: Option<&LabSummary>, lang: Lang) -> Html {
+    html! {
+        <div class="error-card" role="alert">
+            <b>{ strings::PRACTICE_CANNOT_OPEN.get(lang) }</b>
+            <p>{ message.get(lang) }</p>
+            <div class="btn-group">
+                if let Some(lab) = lab {
+                    <a href={format!("#{}{}", PracticeLink::PREFIX, lab.id)}>{ strings::PRACTICE_THIS_LAB.get(lang) }</a>
+                }
+                <a href="#">{ strings::HOME.get(lang) }</a>
+            </div>
+        </div>
+    }
+}

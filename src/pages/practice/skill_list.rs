@@ -1,0 +1,146 @@
+//! The lab's skills with their streaks, and the links below them.
+
+use faultscope_controller::practice::{Round, Streak, Streaks};
+use faultscope_controller::url;
+use faultscope_controller::view::icon::Icon;
+use faultscope_controller::view::lab_link::Destination;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LabSummary;
+use faultscope_practice::{ChoiceState, STREAK_TO_COMPLETE, Skill, text};
+use yew::prelude::*;
+
+use crate::components::icons::icon;
+use crate::components::lab_link::lab_link;
+use crate::components::question::state_badge;
+use crate::components::quiz_export::QuizExport;
+use crate::platform::{host, route};
+use crate::state::progress;
+use crate::strings;
+
+/// Renders everything below a question's buttons. `on_open` receives the fragment of a chosen skill.
+pub(super) fn footer(
+    lab: &'static LabSummary,
+    round: &Round,
+    lang: Lang,
+    on_open: &Callback<String>,
+) -> Html {
+    let streaks = progress::streaks();
+    let open = |skill: &Skill| {
+        let link = round.link_to(skill);
+        on_open.reform(move |_: MouseEvent| link.to_string())
+    };
+    html! {
+        <>
+            <div class="practice-status" role="status">{ status(round, &streaks, lang, &open) }</div>
+            <SkillList {lang} key={round.skill.id}>
+                for skill in faultscope_skills::skills(lab.id) {
+                    { skill_row(skill, streaks.get(lab.id, skill.id), skill.id == round.skill.id, lang, open(skill)) }
+                }
+            </SkillList>
+            <div class="practice-links">{ links(lab, round, lang) }</div>
+        </>
+    }
+}
+
+/// Says that the question does not count, or that the skill is complete and which one is next.
+fn status(
+    round: &Round,
+    streaks: &Streaks,
+    lang: Lang,
+    open: &dyn Fn(&Skill) -> Callback<MouseEvent>,
+) -> Html {
+    if round.is_repeat {
+        return strings::PRACTICE_REPEAT.get(lang).into();
+    }
+    let Some(streak) = streaks.get(round.lab.id, round.skill.id).filter(|_| round.response.is_some()) else {
+        return Html::default();
+    };
+    match streaks.first_incomplete(round.lab.id) {
+        _ if streak.count < STREAK_TO_COMPLETE => {
+            html! { <span class="visually-hidden">{ text!(strings::PRACTICE_IN_A_ROW, count = streak.count).get(lang) }</span> }
+        }
+        None => html! { <b>{ strings::PRACTICE_ALL_COMPLETE.get(lang) }</b> },
+        Some(next) => html! {
+            <>
+                <b>{ strings::PRACTICE_COMPLETE.get(lang) }</b>
+                <button type="button" class="text-btn" onclick={open(next)}>{ text!(strings::PRACTICE_NEXT_SKILL, skill = next.title).get(lang) }</button>
+            </>
+        },
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct SkillListProps {
+    lang: Lang,
+    children: Html,
+}
+
+/// The list of skills. A small screen shows only the current one until the list is expanded.
+#[component]
+fn SkillList(props: &SkillListProps) -> Html {
+    let (is_expanded, lang) = (use_state(|| false), props.lang);
+    let onclick = {
+        let is_expanded = is_expanded.clone();
+        move |_| is_expanded.set(!*is_expanded)
+    };
+    html! {
+        <section class="skills">
+            <div class="skills-header">
+                <h3 class="label">{ strings::PRACTICE_SKILLS.get(lang) }</h3>
+                <span class="muted">{ text!(strings::PRACTICE_GOAL, total = STREAK_TO_COMPLETE).get(lang) }</span>
+            </div>
+            <ul class={classes!(is_expanded.then_some("is-expanded"))}>{ props.children.clone() }</ul>
+            <button type="button" class="text-btn skills-toggle" aria-expanded={is_expanded.to_string()} {onclick}>
+                { strings::PRACTICE_ALL_SKILLS.get(lang) }{ icon(Icon::ChevronDown) }
+            </button>
+        </section>
+    }
+}
+
+fn skill_row(
+    skill: &Skill,
+    streak: Option<Streak>,
+    is_current: bool,
+    lang: Lang,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    let Streak { count, is_complete } = streak.unwrap_or_default();
+    let summary = match streak {
+        None => text!(strings::PRACTICE_NOT_TRIED),
+        _ if is_complete => text!(strings::PRACTICE_DONE),
+        _ => text!(strings::PRACTICE_STREAK, count, total = STREAK_TO_COMPLETE),
+    };
+    let badge = |index| state_badge(if index < count { ChoiceState::Right } else { ChoiceState::Unselected });
+    html! {
+        <li>
+            <button type="button" class="skill" data-skill={skill.id} aria-current={is_current.then_some("true")} {onclick}>
+                <span>{ skill.title.get(lang) }</span>
+                { for (0..STREAK_TO_COMPLETE).map(badge) }
+                <small class={classes!(is_complete.then_some("is-complete"))}>{ summary.get(lang) }</small>
+            </button>
+        </li>
+    }
+}
+
+/// Renders the links to other pages. An embed opens them in a new tab, and has none for teachers.
+fn links(lab: &'static LabSummary, round: &Round, lang: Lang) -> Html {
+    let external = |path: String, label: Html| {
+        html! { <a class="text-btn" href={route::base_url() + &path} target="_blank" rel="noopener">{ label }</a> }
+    };
+    let lesson = round.lab.lessons.iter().find(|lesson| lesson.id == round.skill.lesson).map(|lesson| {
+        let label = text!(strings::PRACTICE_REVIEW, lesson = lesson.title).get(lang).into();
+        let to = Destination::Lesson(lesson.id.to_owned());
+        if host::is_embedded() { external(to.url(lab), label) } else { lab_link(lab, to, "text-btn", label) }
+    });
+    html! {
+        <>
+            { for lesson }
+            if host::is_embedded() {
+                { external(url::fragment(&round.link().to_string()), strings::OPEN_FULL_PAGE.get(lang).into()) }
+            } else {
+                <a class="text-btn" href="#assignments">{ strings::PRACTICE_ASSIGNMENTS.get(lang) }</a>
+                <QuizExport lab={round.lab} {lang} />
+            }
+        </>
+    }
+}

@@ -1,0 +1,113 @@
+//! The *Practice* view by touch, by keyboard and in an embed.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::LABS;
+use faultscope_practice::{PracticeLink, Question};
+use serde_json::json;
+
+use super::embed::{EmbedFixture, click_card};
+use super::harness::{Page, View, checks};
+use super::lab_page::{spec_at_step, wait_for_lab, wait_for_step};
+
+checks![
+    Once(questions_equal_the_native_ones),
+    Once(touch_answers_and_watches_the_replay),
+    Once(keyboard_answers_and_the_focus_follows),
+    Once(practice_loads_on_demand_and_keeps_the_run),
+    Once(embed_asks_questions_and_takes_commands)
+];
+
+fn question(lab: &str, skill: &str, seed: u64) -> Question {
+    faultscope_skills::skill(lab, skill).unwrap().generate(faultscope_labs::lab(lab).unwrap(), seed).unwrap()
+}
+
+fn wait_for_element(page: &mut Page, selector: &str) {
+    page.wait_for(&format!("document.querySelector('{selector}')"));
+}
+
+fn questions_equal_the_native_ones() {
+    let mut page = Page::open("#practice:nowhere", View::DESKTOP);
+    wait_for_element(&mut page, ".error-card");
+    for lab in LABS {
+        for skill in faultscope_skills::skills(lab.id) {
+            let link = PracticeLink::question(lab.id, skill.id, u64::MAX);
+            page.eval(&format!("location.hash = '{link}', true"));
+            let title = format!("{} · {}", skill.title.get(Lang::En), lab.title.get(Lang::En));
+            page.wait_for(&format!("document.title.includes({})", json!(title)));
+            let Question { prompt, figure, .. } = question(lab.id, skill.id, u64::MAX);
+            let lines =
+                [prompt].into_iter().chain(figure.describe()).map(|line| line.get(Lang::En).to_owned());
+            let shown = "[...document.querySelectorAll('#question-prompt, .figure-area li')].map(it => it.textContent)";
+            assert_eq!(page.eval(shown), json!(Vec::from_iter(lines)), "{link}");
+        }
+    }
+    page.finish();
+}
+
+fn touch_answers_and_watches_the_replay() {
+    let mut page = Page::open("#practice:ring/join/1", View::PHONE);
+    wait_for_element(&mut page, ".figure-choice");
+    page.tap(".question-check");
+    wait_for_element(&mut page, "#question-error:not(:empty)");
+    for (index, choice) in question("ring", "join", 1).answer.choices().iter().enumerate() {
+        if choice.is_correct {
+            page.tap(&format!(".figure-choice [data-choice=\"{index}\"]"));
+        }
+    }
+    page.tap(".question-check");
+    wait_for_element(&mut page, ".question-feedback.is-correct");
+    assert_eq!(page.eval("localStorage['faultscope.streaks']"), "ring/join:1:false:1");
+    page.tap(".question-watch");
+    wait_for_element(&mut page, ".question-replay [data-painted]");
+    page.fast_forward_until("document.querySelector('.replay-controls [role=status]').textContent");
+    page.finish();
+}
+
+fn keyboard_answers_and_the_focus_follows() {
+    let mut page = Page::open("#practice:ring/owner/1", View::DESKTOP);
+    wait_for_element(&mut page, "#question-prompt:focus ~ * .figure-choice");
+    ["Tab", "Tab", "Space"].into_iter().for_each(|key| page.key(key));
+    wait_for_element(&mut page, ".figure-choice [aria-pressed=true]:focus");
+    question("ring", "owner", 1).answer.choices().iter().for_each(|_| page.key("Tab"));
+    page.key("Enter");
+    wait_for_element(&mut page, ".question-feedback:focus");
+    ["Tab", "Tab", "Enter"].into_iter().for_each(|key| page.key(key));
+    wait_for_element(&mut page, "#question-prompt:focus ~ * .question-check");
+    assert_ne!(page.eval("location.hash"), "#practice:ring/owner/1");
+    page.finish();
+}
+
+fn practice_loads_on_demand_and_keeps_the_run() {
+    let lab = faultscope_labs::lab("raft").unwrap();
+    let mut page = Page::open_in_new_context(&format!("#{}", spec_at_step(lab, 40)), View::DESKTOP);
+    wait_for_lab(&mut page, lab.id);
+    page.key("ArrowRight");
+    wait_for_step(&mut page, 41);
+    let is_for_questions =
+        |url: &String| url.contains("/chunks/practice-") || url.contains("/chunks/questions-");
+    assert!(!page.requests().iter().any(is_for_questions));
+    page.click(".toolbar > .view-switch [data-view=practice]");
+    wait_for_element(&mut page, ".figure-picture");
+    page.click(".toolbar > .view-switch [data-view=play]");
+    wait_for_element(&mut page, ".view-play");
+    wait_for_step(&mut page, 41);
+    assert!(page.requests().iter().any(is_for_questions), "the site should be split into chunks");
+    page.finish();
+}
+
+fn embed_asks_questions_and_takes_commands() {
+    let fixture = EmbedFixture::new();
+    let mut page = fixture
+        .open_html("<pre><code class=language-faultscope>practice:ring/join/1</code></pre>", View::DESKTOP);
+    click_card(&mut page, "fault-scope");
+    page.wait_for(
+        "(window.player = document.querySelector('fault-scope')).currentRun === 'practice:ring/join/1'",
+    );
+    for selector in [".figure-choice button", ".question-check", ".question-feedback"] {
+        page.eval(&format!("inside('fault-scope').querySelector('{selector}').click(), true"));
+    }
+    assert_eq!(page.eval("localStorage.getItem('faultscope.streaks')"), json!(null));
+    assert_ne!(page.eval("player.next().then(() => player.currentRun)"), "practice:ring/join/1");
+    assert_eq!(page.eval("player.act('heal').catch(error => error.message.includes('practice'))"), true);
+    page.finish();
+}
