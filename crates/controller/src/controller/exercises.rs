@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::attempt::{Attempt, AttemptState};
 use faultscope_framework::run::lesson::Exercise;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -85,6 +86,9 @@ impl Controller {
         let is_allowed = match intent {
             Intent::Tool(Some(tool)) => exercise.can_afford(tool_verb(*tool), &session),
             Intent::Overlay(Some(Overlay::Faults)) | Intent::RandomFaults(_) => false,
+            Intent::Interact { interaction, .. } => {
+                matches!(interaction, Interaction::Act(_) | Interaction::Select(_))
+            }
             _ => true,
         };
         drop(session);

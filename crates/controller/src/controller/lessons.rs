@@ -231,6 +231,7 @@ impl Controller {
             self.record_completion();
         }
         self.selection.lesson_nodes.clear();
+        self.selection.in_picture.clear();
         self.run.edit(Session::play_initial_span);
     }
 
