@@ -77,15 +77,15 @@ fn on_move(
         let (x, y) = client_position(event);
         // Toggling an attribute with a valid name cannot fail.
         let _ = target.toggle_attribute_with_force("data-hotspot", canvas.hotspot_at(x, y, false).is_some());
-        match canvas.on_move(x, y, is_touch(event)) {
-            GestureEvent::Nothing if event.buttons() == 0 => {
-                let subject = canvas.subject_at(x, y, is_touch(event));
-                let hovered = selection_of(subject).unwrap_or_default();
-                if canvas.hovered.replace(hovered) != hovered {
-                    set_hover_attribute(&target, hovered);
-                    on_gesture.emit(GestureEvent::Hover(subject));
-                }
+        if event.buttons() == 0 {
+            let subject = canvas.subject_at(x, y, is_touch(event));
+            let hovered = selection_of(subject).unwrap_or_default();
+            if canvas.hovered.replace(hovered) != hovered {
+                set_hover_attribute(&target, hovered);
+                on_gesture.emit(GestureEvent::Hover(subject));
             }
+        }
+        match canvas.on_move(x, y, is_touch(event)) {
             GestureEvent::Nothing => {}
             outcome => on_gesture.emit(outcome),
         }

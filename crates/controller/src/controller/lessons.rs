@@ -231,7 +231,6 @@ impl Controller {
             self.record_completion();
         }
         self.selection.lesson_nodes.clear();
-        self.selection.in_picture.clear();
         self.run.edit(Session::play_initial_span);
     }
 
@@ -267,6 +266,7 @@ impl Controller {
     /// Outlines the step's nodes and selects the first without opening its popover.
     pub(super) fn highlight_step_nodes(&mut self) {
         let selection = &mut self.selection;
+        selection.in_picture.clear();
         if !selection.shows_popover {
             selection.item = Selection::Nothing;
         }
