@@ -1,0 +1,3 @@
+//! Physical and logical clocks: telling the time, and ordering events, without a shared clock.
+
+pub mod logical;
