@@ -175,6 +175,7 @@ catalogue! {
     mapreduce: "mapreduce",
     failover: "witness",
     incident: "whole",
+    clocks: "vector",
 }
 
 /// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.

@@ -9,6 +9,7 @@
 
 pub mod balance;
 pub mod catalogue;
+pub mod clocks;
 pub mod commit;
 mod coordination;
 pub mod detector;
