@@ -4,6 +4,7 @@
 //! state machines and subfolders.
 
 mod assumptions;
+mod commit_wait;
 mod model;
 mod properties;
 mod query;
@@ -50,6 +51,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::VECTOR.correct(ASSUMPTIONS, STRONG_CLAIMS).row(LogicalModel::new(ClockKind::Vector)),
     &variant::LAMPORT.correct(ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Lamport)),
     &variant::HYBRID.correct(ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Hybrid)),
+    &commit_wait::COMMIT_WAIT,
     &variant::WALL_CLOCK.naive(FAST_CLOCK_RUN, ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Wall)),
     &variant::NO_MAXIMUM
         .naive(EARLY_RECEIPT_RUN, ASSUMPTIONS, CLAIMS)
@@ -62,4 +64,5 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(RESTART_RUN, ASSUMPTIONS, CLAIMS)
         .row(LogicalModel::new(ClockKind::Lamport))
         .preset(&[without![Rule::PersistClock]]),
+    &commit_wait::NO_COMMIT_WAIT,
 ];

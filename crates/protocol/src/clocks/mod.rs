@@ -1,3 +1,4 @@
 //! Physical and logical clocks: telling the time, and ordering events, without a shared clock.
 
+pub mod commit_wait;
 pub mod logical;

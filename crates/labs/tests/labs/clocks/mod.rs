@@ -1,0 +1,3 @@
+//! Tests of the clocks lab.
+
+mod commit_wait;
