@@ -6,6 +6,7 @@
 mod assumptions;
 mod commit_wait;
 mod model;
+mod ntp;
 mod properties;
 mod query;
 mod strings;
@@ -51,6 +52,7 @@ static VARIANTS: &[&dyn Variant] = &[
     &variant::VECTOR.correct(ASSUMPTIONS, STRONG_CLAIMS).row(LogicalModel::new(ClockKind::Vector)),
     &variant::LAMPORT.correct(ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Lamport)),
     &variant::HYBRID.correct(ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Hybrid)),
+    &ntp::NTP,
     &commit_wait::COMMIT_WAIT,
     &variant::WALL_CLOCK.naive(FAST_CLOCK_RUN, ASSUMPTIONS, CLAIMS).row(LogicalModel::new(ClockKind::Wall)),
     &variant::NO_MAXIMUM
@@ -64,5 +66,7 @@ static VARIANTS: &[&dyn Variant] = &[
         .naive(RESTART_RUN, ASSUMPTIONS, CLAIMS)
         .row(LogicalModel::new(ClockKind::Lamport))
         .preset(&[without![Rule::PersistClock]]),
+    &ntp::IGNORES_DELAY,
+    &ntp::WALL_CLOCK_DURATION,
     &commit_wait::NO_COMMIT_WAIT,
 ];

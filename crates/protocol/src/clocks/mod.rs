@@ -2,3 +2,4 @@
 
 pub mod commit_wait;
 pub mod logical;
+pub mod ntp;

@@ -1,3 +1,4 @@
 //! Tests of the clocks lab.
 
 mod commit_wait;
+mod ntp;
