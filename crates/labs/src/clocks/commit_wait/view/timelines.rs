@@ -78,7 +78,7 @@ fn window(diagram: &Diagram<'_>, params: &Params, exchange: &Exchange) -> (i64, 
         [params.uncertainty_us, params.behind_us, diagram.settings().read(LATENCY_US).1, diagram.now_us()]
             .map(signed_us);
     let start_us = exchange.post.map_or(now_us, |post| post.started_us);
-    let mut from_us = start_us - uncertainty_us - behind_us;
+    let mut from_us = start_us - uncertainty_us - behind_us.max(uncertainty_us);
     let mut until_us = start_us + 2 * uncertainty_us + 1 + latency_us + (uncertainty_us - behind_us).max(0);
     for shown in exchange.post.iter().chain(&exchange.comment) {
         from_us = from_us.min(shown.interval.earliest_us);
@@ -216,11 +216,16 @@ impl Timelines {
         diagram.widgets(None).exact().first_fitting(rect, &[&long, &value], font::TITLE, ColorToken::Ink);
 
         // The post's label shares the side of its interval, so it must end before both.
-        let (text, x) = if lane.outward < 0.0 {
-            (strings::POST_WRITTEN, start.x.min(self.x(transaction.interval.earliest_us)) - 8.0)
+        let (long, short, x) = if lane.outward < 0.0 {
+            (
+                strings::POST_WRITTEN,
+                strings::POST,
+                start.x.min(self.x(transaction.interval.earliest_us)) - 8.0,
+            )
         } else {
-            (strings::COMMENT_WRITTEN, start.x - 14.0)
+            (strings::COMMENT_WRITTEN, strings::COMMENT, start.x - 14.0)
         };
+        let text = if font::TITLE.width_of(diagram.localize(long)) <= x - self.plot.x { long } else { short };
         self.label(
             diagram,
             Point::new(x, lane.y - 13.0),
