@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_protocol::clocks::logical::{
     EventKind, MAX_PROCESSES, Message, Note, Timestamp, Vector, process_index,
 };
@@ -30,22 +30,14 @@ impl Event {
     }
 }
 
-/// The send event of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Origin {
-    from: NodeId,
-    body: Message,
-    past: Vector,
-}
-
 /// Tracks the causal past of every process and of every message in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Causality {
     pasts: [Vector; MAX_PROCESSES],
     /// For each event that awaits its disk write, the past of the message that it received, or zero.
     unwritten: [VecDeque<Vector>; MAX_PROCESSES],
-    /// By message id.
-    origins: VecMap<u64, Origin>,
+    /// The past of each send event, by the id that the message and its duplicates share.
+    origins: VecMap<u64, Vector>,
     /// The size of `origins` above which delivered messages are next removed from it.
     origin_limit: usize,
 }
@@ -56,8 +48,7 @@ impl Causality {
         self.observe_crashes(world, step);
         let Some(process) = step.node else { return Vec::new() };
         let index = process_index(process);
-        let origin = step.delivered().and_then(|body| self.origin(step.message?, step.from?, body));
-        let delivered = origin.map(|origin| origin.past).unwrap_or_default();
+        let delivered = step.message.and_then(|id| self.origins.get(&id)).copied().unwrap_or_default();
         if step.writes > 0 {
             self.unwritten[index].push_back(delivered);
         }
@@ -69,7 +60,7 @@ impl Causality {
             self.pasts[index] = past;
             let body = Message::Message { timestamp };
             for sent in step.sent().filter(|sent| *sent.body == body) {
-                self.origins.insert(sent.id, Origin { from: process, body, past });
+                self.origins.insert(sent.id, past);
             }
             let send = kind.received().and(kind.peer()).map(|from| received.get(from));
             events.push(Event { process, kind, timestamp, past, send });
@@ -89,20 +80,10 @@ impl Causality {
         }
     }
 
-    /// A duplicate has an id of its own, so it is matched by content.
-    fn origin(&self, id: u64, from: NodeId, body: &Message) -> Option<Origin> {
-        let original = || self.origins.values().rfind(|origin| origin.from == from && origin.body == *body);
-        self.origins.get(&id).or_else(original).copied()
-    }
-
     fn forget_delivered(&mut self, world: World<'_>) {
         if self.origins.len() > self.origin_limit {
-            self.origins = world
-                .messages_in_flight()
-                .filter_map(|message| {
-                    Some((message.id, self.origin(message.id, message.from, message.body)?))
-                })
-                .collect();
+            let in_flight: VecSet<u64> = world.messages_in_flight().map(|message| message.id).collect();
+            self.origins.retain(|id, _| in_flight.contains(id));
             self.origin_limit = 2 * self.origins.len();
         }
     }

@@ -1,4 +1,6 @@
 //! Tests of the clocks lab.
 
 mod commit_wait;
+mod happens_before;
+mod logical;
 mod ntp;
