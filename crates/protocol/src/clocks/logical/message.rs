@@ -161,6 +161,11 @@ impl faultscope_core::Note for Note {
         }
     }
 
+    /// Only a receipt establishes an order between the events of different processes.
+    fn is_decision(&self) -> bool {
+        matches!(self, Self::Event { kind: EventKind::Receive { .. }, .. })
+    }
+
     fn rules(&self) -> CitedRules {
         match self {
             Self::Event { timestamp: Timestamp::Wall(_) | Timestamp::Hybrid { counter: 0, .. }, .. } => {
