@@ -3,6 +3,7 @@
 //! They are apart from the labs so that the page loads them on demand. `faultscope_practice` defines the interface.
 
 mod balance;
+mod clocks;
 mod commit;
 mod detector;
 mod election;
@@ -25,6 +26,7 @@ use faultscope_practice::Skill;
 pub fn skills(lab: &str) -> &'static [Skill] {
     match lab {
         "balance" => balance::SKILLS,
+        "clocks" => clocks::SKILLS,
         "commit" => commit::SKILLS,
         "detector" => detector::SKILLS,
         "election" => election::SKILLS,
