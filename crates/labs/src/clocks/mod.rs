@@ -41,9 +41,9 @@ const STRONG_CLAIMS: &[PropertyId] = &[property::CLOCK_CONDITION, property::STRO
 const FAST_CLOCK_RUN: &str = "clocks:wall-clock;r1;s1;@100000clock.n1.50000";
 /// A message is sent at 2 and received at 1.
 const EARLY_RECEIPT_RUN: &str = "clocks:no-maximum;r1;s1;automatic=off;@10000do.n1.event;@20000do.n1.send.n2";
-/// B's event at 1 is concurrent with A's event at 2.
+/// C's event at 1 is concurrent with B's receipt at 2.
 const CONCURRENT_EVENTS_RUN: &str =
-    "clocks:lamport-causality;r1;s1;automatic=off;@10000do.n1.event;@20000do.n1.event;@30000do.n2.event";
+    "clocks:lamport-causality;r1;s1;automatic=off;@10000do.n3.event;@20000do.n1.send.n2";
 /// A counts from zero again after a restart.
 const RESTART_RUN: &str = "clocks:volatile-counter;r1;s1;@200000crash.n1;@220000restart.n1";
 
