@@ -55,6 +55,7 @@ impl LabModel for LogicalModel {
                 setting::OVERFLOW.schema(),
             ]);
         }
+        settings.extend([setting::SELECTED.schema(), setting::COMPARED.schema()]);
         settings.push(disabled_rules_setting(Rule::SWITCHABLE));
         settings.extend(engine_settings((10_000, 10_000), (0, 0)));
         settings
