@@ -30,7 +30,8 @@ pub static LAB: Lab = Lab {
     variants: VARIANTS,
     rule_counterexamples: include_str!("ablations.txt"),
     preview_spec: "clocks:vector;r1;s1;t10",
-    opening: "clocks:vector;r1;s1",
+    // Events are rare enough that timestamps still have one digit when the opening starts.
+    opening: "clocks:vector;r1;s1;interval_us=200000-500000;latency_us=100000-100000",
     ..strings::LAB
 };
 

@@ -52,7 +52,7 @@ fn row(diagram: &mut Diagram<'_>, mut rect: Rect, label: LocalizedText, parts: &
         let cell = rect.take_left(width(part));
         match *part {
             Text(text) => _ = widgets.text(cell, text, font.middle(), ColorToken::Ink),
-            Verdict(text, color) => _ = widgets.text(cell, text, font.bold().end(), color),
+            Verdict(text, color) => _ = widgets.text(cell.inset(4.0, 0.0), text, font.bold(), color),
             Cells(vector, other) => draw_vector(&mut widgets, cell, vector, other),
         }
     }

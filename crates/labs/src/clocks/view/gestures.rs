@@ -154,7 +154,6 @@ pub(super) fn add_slots(
     let mut to = target.filter(|_| !diagram.options.is_question_open)?;
     if from.is_present() {
         to.at_us = to.at_us.saturating_add(world.network().latency.range_us.start);
-        to.offset += 16.0;
     }
     let sent = predict(world, history, from, EventKind::Send { to: to.process })
         .filter(|sent| sent.0.rejection.is_none())?;

@@ -129,9 +129,16 @@ impl<'a> Layout<'a> {
         Some(from_us + 1 + (span_us as f64 * (offset - from) / (to - from)) as u64)
     }
 
+    /// Returns whether a label fits between an event and the next timeline.
+    pub(super) fn has_labels(&self) -> bool {
+        !self.is_vertical && self.lane_width() >= 65.0
+    }
+
     /// Returns the vector to draw on the timeline itself, where there is no space for both kinds of timestamp.
     pub(super) fn inline_vector(&self, timestamp: Timestamp) -> Option<Vector> {
-        timestamp.vector().filter(|&vector| self.is_vertical && vector_width(vector) <= self.lane_width())
+        timestamp.vector().filter(|&vector| {
+            if self.is_vertical { vector_width(vector) <= self.lane_width() } else { !self.has_labels() }
+        })
     }
 
     fn marker_width(&self, timestamp: Timestamp) -> f64 {

@@ -40,6 +40,20 @@ fn edge(rect: Rect, target: Point) -> Point {
     rect.center().towards(target, reach / 2.0 + 1.0)
 }
 
+/// Returns a point beside an event that a straight arrow would cross, and so would seem to start from.
+fn detour(layout: &Layout<'_>, start: Rect, end: Rect) -> Option<Point> {
+    let across = |rect: Rect| if layout.is_vertical { rect.center().x } else { rect.center().y };
+    layout.entries.iter().find_map(|&placed| {
+        let rect = layout.marker(placed).inflated(6.0);
+        let fraction = (across(rect) - across(start)) / (across(end) - across(start));
+        let crossing = start.center().lerp(end.center(), fraction);
+        let sides =
+            [0.0, 1.0].map(|side| if layout.is_vertical { rect.at(0.5, side) } else { rect.at(side, 0.5) });
+        let nearest = sides.into_iter().min_by_key(|side| side.distance(crossing) as u32);
+        nearest.filter(|_| (0.1..0.9).contains(&fraction) && rect.contains(crossing))
+    })
+}
+
 /// Draws an arrow for each receipt, and sets the paths of the messages that have not arrived.
 pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: World<'_>) {
     for &(entry, offset) in &layout.entries {
@@ -55,11 +69,14 @@ pub(super) fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>, worl
         let start =
             send.map_or(Rect::from_center(layout.on_line(from, 0.0), 1.0, 1.0), |send| layout.marker(send));
         let end = layout.marker((entry, offset));
-        diagram.widgets(None).behind().named(("message", entry.id)).arrow(
-            edge(start, end.center()),
-            edge(end, start.center()),
-            color,
-        );
+        let mut widgets = diagram.widgets(None).behind().named(("message", entry.id));
+        let bend = detour(layout, start, end);
+        let mut tail = edge(start, bend.unwrap_or(end.center()));
+        if let Some(bend) = bend {
+            widgets.pen().line(tail, bend, Style::stroke(color, 1.5));
+            tail = bend;
+        }
+        widgets.arrow(tail, edge(end, tail), color);
     }
     let untyped: &faultscope_sim::World = &world;
     for message in untyped.messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message)) {
@@ -129,7 +146,7 @@ fn draw_event(
         widgets.pen().rect(rect, rect.height / 2.0, outline.with_fill(fill));
         widgets.text(rect, &scalar(timestamp).to_string(), font::TITLE.middle(), ink);
     }
-    if layout.is_vertical {
+    if !layout.has_labels() {
         return;
     }
     // The label goes on the side that the event's message does not use.
