@@ -143,3 +143,9 @@ fn exhausts_small_paxos() {
     let (_, explored) = explore(&spec.replace("single", "ignores-accepted"), bounds);
     assert_replays(&explored, "agreement");
 }
+
+#[test]
+fn monitor_without_state_counts_as_exercised() {
+    let (_, explored) = explore("clocks:ntp;r1;s1", bounds_for("offset-error"));
+    assert_ne!(explored[0].verdict, SearchVerdict::Vacuous);
+}
