@@ -5,7 +5,7 @@
   behavior: >-
     `compare` returns 0 for both equal and concurrent clocks. Sorting with it leaves `{a:2}` before `{a:1}` if `{b:1}`
     lies between them.
-  sources: [measured]
+  sources: [measured, findings/vectorclock-sort-puts-stale-version-first.sh]
   model: A comparison has four results, and a missing entry counts as zero.
   tests: [labs/clocks/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
   difference: The lesson asks about this sort, but does not run it.
@@ -13,7 +13,7 @@
 - items: [lesson vector-clocks]
   product: vectorclock 0.5.3 (PyPI)
   behavior: Its tie-break is cyclic, so any of three versions can win, depending on the order of arrival.
-  sources: [measured]
+  sources: [measured, findings/python-vectorclock-tie-break-is-cyclic.sh]
   model: The total order of timestamps is transitive and respects causality.
   tests: [labs/clocks/logical.rs::tie_break_is_transitive_and_respects_causality]
   difference: No variant has a cyclic tie-break.
@@ -33,7 +33,7 @@
   behavior: >-
     Peers silently ignore changes stamped more than 5 minutes ahead, including those made after the writer's clock was
     corrected. If the writer restarts meanwhile, it rejects its own file, and saving overwrites it.
-  sources: [measured]
+  sources: [measured, findings/tinybase-clock-correction-erases-saved-data.sh]
   model: With `future=ignore`, the sender keeps issuing such timestamps, and receivers drop its messages.
   tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
   difference: A process stores only its clock, so it has no data to lose in a restart.
