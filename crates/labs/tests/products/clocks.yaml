@@ -32,7 +32,8 @@
   product: TinyBase 10.0.1
   behavior: >-
     Peers silently ignore changes stamped more than 5 minutes ahead, including those made after the writer's clock was
-    corrected. If the writer restarts meanwhile, it rejects its own file, and saving overwrites it.
+    corrected. A full merge recovers them once they are within the limit. If the writer restarts before then,
+    it rejects its own file, and saving overwrites it.
   sources: [measured, findings/tinybase-clock-correction-erases-saved-data.sh]
   model: With `future=ignore`, the sender keeps issuing such timestamps, and receivers drop its messages.
   tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
