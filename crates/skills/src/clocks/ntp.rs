@@ -57,6 +57,6 @@ fn figure(stamps_ms: [u64; 4]) -> Figure {
     let row = |((event, owner), stamp_ms)| {
         vec![vec![Item::plain(event)], vec![Item::chip(stamp_ms, Tint::owner(owner))]]
     };
-    let headings = vec![text!(strings::NTP_EVENT), text!(strings::NTP_READING)];
+    let headings = vec![text!(strings::EVENT), text!(strings::NTP_READING)];
     Figure(vec![Part::Table(Table { headings, rows: events.into_iter().zip(stamps_ms).map(row).collect() })])
 }
