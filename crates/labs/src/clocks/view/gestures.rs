@@ -184,8 +184,10 @@ fn is_sending(diagram: &Diagram<'_>) -> bool {
     diagram.selection().first() == Some(&SENDING)
 }
 
-/// Lets a first tap select an event, and a second one compare another with it.
-pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
+/// Lets a first tap select an event, and a second one compare another with it. A drag sends a message
+/// from just after the event, or from the present if the event is its process's latest.
+pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: World<'_>) {
+    let slots = slots(layout, world, diagram.now_us());
     for (entry, offset) in layout.events() {
         let (label, selection) = match *diagram.selection() {
             [SENDING, ..] => return,
@@ -199,10 +201,17 @@ pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
             diagram.lang(),
             &[("event", &entry.name()), ("timestamp", &entry.event.timestamp.to_string())],
         );
+        let process = entry.event.process;
+        let is_latest = !layout.events().any(|(other, at)| other.event.process == process && at > offset);
+        let drag_selection = slots
+            .iter()
+            .filter(|slot| slot.process == process)
+            .find(|slot| slot.is_present() || (!is_latest && slot.at_us > entry.at_us))
+            .map(Slot::selection);
         diagram.hotspot(
             None,
             layout.marker((entry, offset)).inflated(2.0),
-            Hotspot::new(label, Interaction::Select(selection)),
+            Hotspot { drag_selection, ..Hotspot::new(label, Interaction::Select(selection)) },
         );
     }
 }

@@ -78,7 +78,7 @@ impl LabView for LogicalModel {
         timelines::draw_messages(diagram, &layout, world);
         timelines::draw_events(diagram, &layout, focus);
         let preview = gestures::add_slots(diagram, &layout, world, history);
-        gestures::add_events(diagram, &layout);
+        gestures::add_events(diagram, &layout, world);
         gestures::draw_prompt(diagram, prompt);
         if let Some([send, receipt]) = &preview {
             timelines::draw_preview(diagram, &layout, [(&send.0, send.1), (&receipt.0, receipt.1)]);
