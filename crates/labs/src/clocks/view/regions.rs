@@ -57,8 +57,11 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, layout: &Layout<'_>, selected: Pla
         points.push(layout.point(offset(last, index), layout.breadth));
         points
     };
+    // Once events have scrolled out of view, the count is less than a vector timestamp implies.
+    let is_complete = layout.entries.first().is_some_and(|(entry, _)| entry.id == 1);
+    let past = if is_complete { strings::PAST } else { strings::PAST_IN_VIEW };
     let regions = [
-        (strings::PAST, strings::PAST_DETAIL, ColorToken::InkSoft, 0.1),
+        (past, strings::PAST_DETAIL, ColorToken::InkSoft, 0.1),
         (strings::CONCURRENT, strings::CONCURRENT_DETAIL, CONCURRENT, 0.17),
         (strings::FUTURE, strings::FUTURE_DETAIL, ColorToken::Accent, 0.13),
     ];

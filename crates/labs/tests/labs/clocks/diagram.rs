@@ -104,6 +104,28 @@ fn a_drag_previews_the_receipt_and_only_goes_forwards() {
 }
 
 #[test]
+fn a_drag_from_an_event_sends_after_it() {
+    for (event, target, receipt) in
+        [("Select C2", "Send to A (now)", "(4, 2, 3)"), ("Select C1", "Send to A (5", "(4, 0, 2)")]
+    {
+        let mut page = Page::open("vector", "", SIZES[0]);
+        page.options.selection = page.find(event).and_then(|it| it.hotspot.drag_selection).expect(event);
+        page.tap(&[target]);
+        assert!(page.find(&format!("Select A4, stamped {receipt}")).is_some(), "{event}");
+    }
+}
+
+#[test]
+fn the_count_of_past_events_says_when_some_are_out_of_view() {
+    let mut page = Page::open("vector", "", SIZES[0]);
+    page.tap(&["Select A3"]);
+    assert!(page.shows("Past: 2") && !page.shows("shown"));
+    page.tap(&["Add an event to A (now)"; 20]);
+    page.tap(&["Select A23"]);
+    assert!(page.shows("shown"));
+}
+
+#[test]
 fn a_message_in_the_past_arrives_where_it_was_drawn() {
     let mut page = Page::open("vector", "", SIZES[0]);
     page.tap(&["Send…", "Send from C", "Send to A (5"]);
