@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_sim::{Action, NodePosition};
 
 use super::Controller;
@@ -39,7 +40,10 @@ impl Controller {
             Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
             Interaction::Insert(added) => {
                 let actions = self.run.read().actions_with(&added);
+                let now_us = self.run.read().now_us();
                 self.on_intent(Intent::ReplaceActions(actions));
+                // A rewrite stops at the last step, but the cursor may have been beyond it.
+                self.run.edit(|session| session.advance(now_us, MAX_STEPS_PER_FRAME));
             }
             Interaction::Set(key, value) => self.on_intent(Intent::AdjustSetting(key, value)),
             Interaction::Variant(id) => {
