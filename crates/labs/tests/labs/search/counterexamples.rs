@@ -132,10 +132,8 @@ fn exhausts_small_paxos() {
     let (explorer, explored) = explore(spec, bounds.clone());
     assert!(explorer.is_exhausted(), "{:?}", explorer.limits());
     for result in &explored {
-        // The run has no learners.
-        let is_exercised = result.id != "learned-is-chosen";
-        let expected = if is_exercised { SearchVerdict::Exhausted } else { SearchVerdict::Vacuous };
-        assert_eq!(result.verdict, expected, "{}", result.id);
+        // The run has no learners, but proposers also learn values.
+        assert_eq!(result.verdict, SearchVerdict::Exhausted, "{}", result.id);
     }
     // Within the same bounds, a proposer that ignores accepted values violates agreement.
     let bounds =
