@@ -78,8 +78,10 @@ pub enum Intent {
         /// Whether the selection within the picture outlasts a change of the run.
         keeps_selection: bool,
     },
-    /// Pauses playback, and sets the selection within the picture for the duration of a drag.
-    StartDrag(Vec<u32>),
+    /// Pauses playback, and sets the selection within the picture, as at the start of a drag.
+    PauseAndSelect(Vec<u32>),
+    /// Ends a drag that has missed every drop target.
+    CancelDrag,
     /// Replaces the run's actions.
     ReplaceActions(Vec<ScheduledAction>),
     /// Undoes the last action.

@@ -86,13 +86,16 @@ impl Controller {
         let is_allowed = match intent {
             Intent::Tool(Some(tool)) => exercise.can_afford(tool_verb(*tool), &session),
             Intent::Overlay(Some(Overlay::Faults)) | Intent::RandomFaults(_) => false,
-            Intent::Interact { interaction, .. } => {
-                matches!(interaction, Interaction::Act(_) | Interaction::Select(_))
-            }
             _ => true,
         };
         drop(session);
         self.report_unless(is_allowed)
+    }
+
+    /// Returns whether the open exercise, if any, rules out an interaction. A notice then says so.
+    pub(super) fn refuses_interaction(&mut self, interaction: &Interaction) -> bool {
+        let keeps_past = matches!(interaction, Interaction::Act(_) | Interaction::Select(_));
+        self.report_unless(keeps_past || self.open_exercise().is_none())
     }
 
     /// Returns whether the open exercise, if any, rules out one of the actions. A notice then says so.

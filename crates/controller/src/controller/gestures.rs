@@ -36,6 +36,9 @@ impl Controller {
         if !keeps_selection {
             self.selection.in_picture.clear();
         }
+        if self.refuses_interaction(&interaction) {
+            return;
+        }
         match interaction {
             Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
             Interaction::Insert(added) => {

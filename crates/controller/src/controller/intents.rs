@@ -67,9 +67,13 @@ impl Controller {
             Intent::Act(action) => self.apply_actions(&[action]),
             Intent::ActAndPlay(actions) => self.act_and_play(&actions),
             Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
-            Intent::StartDrag(selection) => {
+            Intent::PauseAndSelect(selection) => {
                 self.on_intent(Intent::Pause);
                 self.selection.in_picture = selection;
+            }
+            Intent::CancelDrag => {
+                self.selection.in_picture.clear();
+                self.notice = Some(strings::DRAG_MISSED.get(lang).to_owned().into());
             }
             Intent::ReplaceActions(actions) => self.replace_actions(actions),
             Intent::RandomFaults(faults) => self.inject_random_faults(&faults),
@@ -153,7 +157,7 @@ impl Controller {
     fn interrupt_animation(&mut self, intent: &Intent) -> bool {
         match intent {
             // These lead to other intents, which decide.
-            Intent::Interact { .. } | Intent::StartDrag(_) => false,
+            Intent::Interact { .. } | Intent::PauseAndSelect(_) => false,
             // These do not affect the run.
             Intent::PanelLoaded
             | Intent::Notify(_)

@@ -9,6 +9,9 @@ use crate::intent::Intent;
 /// The distance by which a finger may miss a hotspot.
 const TOUCH_MARGIN_PX: f64 = 10.0;
 
+/// The distance after which a press becomes a drag although it is still on its hotspot.
+const INNER_DRAG_THRESHOLD_PX: f64 = 14.0;
+
 /// The hotspots of the latest frame, and what the pointer is doing with them.
 #[derive(Debug, Default)]
 pub struct HotspotGesture {
@@ -30,11 +33,13 @@ enum State {
 
 /// Returns the intent of tapping a hotspot.
 pub fn activate(hotspot: &Hotspot) -> Intent {
-    Intent::Interact { interaction: hotspot.interaction.clone(), keeps_selection: hotspot.keeps_selection }
-}
-
-fn clear_selection() -> Intent {
-    Intent::Interact { interaction: Interaction::Select(Vec::new()), keeps_selection: false }
+    match hotspot.interaction.clone() {
+        // Taps stand in for a drag, so they also keep playback from moving what they select.
+        Interaction::Select(selection) if hotspot.drag_selection.is_some() => {
+            Intent::PauseAndSelect(selection)
+        }
+        interaction => Intent::Interact { interaction, keeps_selection: hotspot.keeps_selection },
+    }
 }
 
 impl HotspotGesture {
@@ -56,12 +61,17 @@ impl HotspotGesture {
     pub fn on_move(&mut self, at: Point, is_touch: bool) -> Option<Intent> {
         self.hovered = self.hotspot_at(at, is_touch).map(|placed| placed.bounds.center());
         let State::Pressed(from, pressed) = &self.state else { return None };
-        if from.distance(at) < DRAG_THRESHOLD_PX || pressed.bounds.contains(at) {
+        let selection = pressed.hotspot.drag_selection.clone();
+        let threshold_px = match selection {
+            _ if !pressed.bounds.contains(at) => DRAG_THRESHOLD_PX,
+            Some(_) => INNER_DRAG_THRESHOLD_PX,
+            None => return None,
+        };
+        if from.distance(at) < threshold_px {
             return None;
         }
-        let selection = pressed.hotspot.drag_selection.clone();
         self.state = if selection.is_some() { State::Dragging } else { State::Idle };
-        selection.map(Intent::StartDrag)
+        selection.map(Intent::PauseAndSelect)
     }
 
     /// Ends the gesture, which activates the pressed hotspot or the drop target.
@@ -71,8 +81,7 @@ impl HotspotGesture {
             State::Idle => None,
             State::Pressed(_, pressed) => Some(activate(&pressed.hotspot)),
             State::Dragging => Some(
-                self.hotspot_at(at, is_touch)
-                    .map_or_else(clear_selection, |target| activate(&target.hotspot)),
+                self.hotspot_at(at, is_touch).map_or(Intent::CancelDrag, |target| activate(&target.hotspot)),
             ),
         }
     }
@@ -80,7 +89,7 @@ impl HotspotGesture {
     /// Abandons the gesture.
     pub fn on_cancel(&mut self) -> Option<Intent> {
         self.hovered = None;
-        matches!(std::mem::take(&mut self.state), State::Dragging).then(clear_selection)
+        matches!(std::mem::take(&mut self.state), State::Dragging).then_some(Intent::CancelDrag)
     }
 }
 
@@ -111,17 +120,24 @@ mod tests {
         assert!(gesture.on_press(SOURCE, false));
         gesture.hotspots.clear();
         assert_eq!(gesture.on_move(SOURCE + Point::new(8.0, 0.0), false), None);
-        assert_eq!(gesture.on_release(SOURCE, false), Some(activate(&hotspot(1))));
+        assert_eq!(gesture.on_release(SOURCE, false), Some(Intent::PauseAndSelect(vec![1])));
     }
 
     #[test]
-    fn drag_activates_its_target_or_clears_the_selection() {
-        for (end, expected) in [(TARGET, activate(&hotspot(2))), (OUTSIDE, clear_selection())] {
+    fn drag_activates_its_target_or_is_canceled() {
+        for (end, expected) in [(TARGET, activate(&hotspot(2))), (OUTSIDE, Intent::CancelDrag)] {
             let mut gesture = gesture();
             gesture.on_press(SOURCE, false);
-            assert_eq!(gesture.on_move(end, false), Some(Intent::StartDrag(vec![9])));
+            assert_eq!(gesture.on_move(end, false), Some(Intent::PauseAndSelect(vec![9])));
             assert_eq!(gesture.on_release(end, false), Some(expected));
         }
+    }
+
+    #[test]
+    fn drag_can_start_within_its_hotspot() {
+        let (mut gesture, offset) = (gesture(), Point::new(10.0, 0.0));
+        gesture.on_press(SOURCE - offset, false);
+        assert_eq!(gesture.on_move(SOURCE + offset, false), Some(Intent::PauseAndSelect(vec![9])));
     }
 
     #[test]
