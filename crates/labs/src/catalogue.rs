@@ -176,6 +176,7 @@ catalogue! {
     failover: "witness",
     incident: "whole",
     clocks: "vector",
+    broadcast: "causal",
 }
 
 /// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.
