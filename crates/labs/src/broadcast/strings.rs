@@ -30,6 +30,6 @@ fn stamp_suffix(stamp: &Stamp) -> String {
 }
 
 /// Formats an ISIS priority, such as `(2, Bob)`.
-fn priority_pair(priority: &Priority) -> String {
+pub(super) fn priority_pair(priority: &Priority) -> String {
     format!("({}, {})", priority.number, process_name(priority.proposer))
 }

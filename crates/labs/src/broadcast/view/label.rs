@@ -1,0 +1,35 @@
+//! The labels and colours of messages, which are the same everywhere in the diagram.
+
+use faultscope_framework::lab::diagram::{Chip, Tint};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::broadcast::{BroadcastId, Dependency, Stamp};
+
+use crate::broadcast::query::process_index;
+use crate::broadcast::strings;
+
+pub(super) fn tint(id: BroadcastId) -> Tint {
+    Tint::owner(process_index(id.sender))
+}
+
+pub(super) fn chip(id: BroadcastId) -> Chip {
+    Chip::new(strings::message_name(&id), tint(id))
+}
+
+pub(super) fn stamp(stamp: &Stamp) -> Option<String> {
+    Some(match stamp {
+        Stamp::None => return None,
+        Stamp::Vector(vector) => format!("{vector:?}"),
+        Stamp::Position(number) => format!("seq={number}"),
+        Stamp::Proposed(proposed) => strings::priority_pair(proposed) + "?",
+        Stamp::Agreed(agreed) => strings::priority_pair(agreed),
+    })
+}
+
+pub(super) fn dependency(dependency: Dependency, lang: Lang) -> String {
+    match dependency {
+        Dependency::Message(id) => strings::message_name(&id),
+        Dependency::Position(number) => format!("seq={number}"),
+        Dependency::Number => strings::VIEW_OWN_NUMBER.get(lang).to_owned(),
+        Dependency::Majority => strings::VIEW_MAJORITY.get(lang).to_owned(),
+    }
+}
