@@ -3,6 +3,7 @@
 //! They are apart from the labs so that the page loads them on demand. `faultscope_practice` defines the interface.
 
 mod balance;
+mod broadcast;
 mod clocks;
 mod commit;
 mod detector;
@@ -26,6 +27,7 @@ use faultscope_practice::Skill;
 pub fn skills(lab: &str) -> &'static [Skill] {
     match lab {
         "balance" => balance::SKILLS,
+        "broadcast" => broadcast::SKILLS,
         "clocks" => clocks::SKILLS,
         "commit" => commit::SKILLS,
         "detector" => detector::SKILLS,
