@@ -123,10 +123,11 @@ fn unreceived<'a>(world: World<'a>, node: Node<'a>) -> impl Iterator<Item = Broa
     )
 }
 
-/// Returns whether a running process will resend the message to `recipient`, or a copy is still in flight.
+/// Returns whether a running process will resend the message to `recipient`, or a copy may still be on its way.
 fn may_arrive(world: World<'_>, id: BroadcastId, recipient: NodeId) -> bool {
     let mut unacknowledged = world.servers().filter_map(|node| node.machine()?.unacknowledged.get(&id));
     unacknowledged.any(|(_, recipients)| recipients.contains(&recipient))
+        || world.node(recipient).is_some_and(|node| node.waiting_inputs() > 0)
         || world
             .messages_in_flight()
             .any(|message| matches!(message.body, Message::Data { .. }) && message.body.id() == id)

@@ -5,6 +5,7 @@
 //! are in `tests/conformance`.
 
 mod balance;
+mod broadcast;
 mod clocks;
 mod commit;
 mod coordination;

@@ -1,0 +1,3 @@
+//! Tests of the broadcast lab.
+
+mod monitors;
