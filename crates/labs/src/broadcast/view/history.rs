@@ -82,6 +82,11 @@ impl Chat {
         self.contents.iter().find(|(other, _)| *other == id).map(|&(_, content)| content)
     }
 
+    /// Returns the recent message with this name.
+    pub(super) fn find(&self, name: &str) -> Option<BroadcastId> {
+        self.contents.iter().map(|&(id, _)| id).find(|id| strings::message_name(id) == name)
+    }
+
     /// Returns what a process would say now.
     pub(super) fn draft(&self, process: NodeId) -> Content {
         let member = &self.members[process_index(process)];

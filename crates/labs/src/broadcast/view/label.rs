@@ -1,6 +1,6 @@
 //! The labels and colours of messages, which are the same everywhere in the diagram.
 
-use faultscope_framework::lab::diagram::{Chip, Tint};
+use faultscope_framework::lab::diagram::{Chip, Tint, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::broadcast::{BroadcastId, Dependency, Stamp};
 
@@ -13,6 +13,14 @@ pub(super) fn tint(id: BroadcastId) -> Tint {
 
 pub(super) fn chip(id: BroadcastId) -> Chip {
     Chip::new(strings::message_name(&id), tint(id))
+}
+
+/// Gives a chip a longer label if that fits a bubble `width` pixels wide. It remains the same datum in playback.
+pub(super) fn relabeled(chip: Chip, label: String, width: f64) -> Chip {
+    if font::CAPTION.bold().width_of(&label) + 16.0 > width {
+        return chip;
+    }
+    Chip { label, ..chip }.with_datum(chip.label)
 }
 
 pub(super) fn stamp(stamp: &Stamp) -> Option<String> {

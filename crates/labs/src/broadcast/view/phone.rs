@@ -12,8 +12,9 @@ use faultscope_sim::Status;
 use super::history::{Bubble, Chat, Content};
 use super::label;
 use crate::broadcast::Node;
-use crate::broadcast::query::process_index;
-use crate::broadcast::strings::{self, command_name, message_name};
+use crate::broadcast::query::{current_state, process_index};
+use crate::broadcast::strings::evidence::{agreement, uniform_agreement};
+use crate::broadcast::strings::{self, command_name, message_name, property};
 
 /// The messages on a screen from the top, each with the y coordinate of its centre.
 pub(super) type Rows = Vec<(Bubble, f64)>;
@@ -35,7 +36,8 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
 
     let slots = (screen.height / if is_large { 43.0 } else { 32.0 }).floor().max(3.0);
     let (pitch, bubbles) = (screen.height / slots, chat.bubbles(node.id));
-    let bubbles = &bubbles[bubbles.len().saturating_sub(slots as usize)..];
+    let missed = missed_message(diagram, node, chat);
+    let bubbles = &bubbles[bubbles.len().saturating_sub(slots as usize - usize::from(missed.is_some()))..];
     let mut widgets = diagram.widgets(node.id);
     let mut rows = Rows::new();
     for bubble in bubbles {
@@ -45,22 +47,44 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
         draw_bubble(&mut widgets, row, bubble, bubble.id.sender == node.id, lang);
         rows.push((bubble, row.center().y));
     }
-    if shows_verdicts {
+    if let Some(id) = missed {
+        let rect = screen.take_top(pitch - 3.0);
+        widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
+        draw_cross(&mut widgets, rect);
+    } else if shows_verdicts {
         let is_holding = node.machine().is_some_and(|process| process.queue.held_back().next().is_some());
         draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, is_holding, lang);
     }
     rows
 }
 
+/// Returns the message whose absence from `node` violates agreement.
+fn missed_message(diagram: &Diagram<'_>, node: Node<'_>, chat: &Chat) -> Option<BroadcastId> {
+    let keys =
+        [(agreement::PROCESS, agreement::MESSAGE), (uniform_agreement::PROCESS, uniform_agreement::MESSAGE)];
+    let (_, message) =
+        keys.into_iter().find(|&(process, _)| diagram.evidence(process) == Some(&node.id.to_string()))?;
+    chat.find(diagram.evidence(message)?)
+        .filter(|&id| current_state(node).is_none_or(|process| !process.queue.has_delivered(id)))
+}
+
+fn draw_cross(widgets: &mut WidgetPainter<'_>, bubble: Rect) {
+    widgets.badge(bubble.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
+}
+
 fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, is_own: bool, lang: Lang) {
     let text = bubble.content.map_or("", |content| content.text().get(lang));
-    let state = if bubble.overtaken.is_some() { ChipState::Lost } else { ChipState::Stored };
-    let chip = label::chip(bubble.id).with_state(state);
+    let mut chip = label::chip(bubble.id);
+    if let Some(missing) = bubble.overtaken {
+        let values = [("message", &*chip.label), ("missing", &*message_name(&missing))];
+        let explained = strings::VIEW_BEFORE.fill(lang, &values);
+        chip = label::relabeled(chip, explained, row.width - 10.0).with_state(ChipState::Lost);
+    }
     let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
     let rect = if is_own { row.take_right(width) } else { row.take_left(width) };
     widgets.bubble(rect, &chip, text);
     if bubble.overtaken.is_some() {
-        widgets.badge(rect.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
+        draw_cross(widgets, rect);
     }
 }
 
@@ -127,6 +151,10 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right
     let common: Vec<(BroadcastId, f64, f64)> = left.iter().filter_map(on_both).collect();
     let Some(pair) = common.windows(2).rfind(|pair| pair[0].2 > pair[1].2) else { return };
     let (lang, ends) = (diagram.lang(), gap.inset(gap.width / 10.0, 0.0));
+    let (detail, ink) = match diagram.is_violated(property::TOTAL_ORDER) {
+        true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
+        false => (strings::VIEW_SWAPPED_DETAIL, ColorToken::InkSoft),
+    };
     let mut widgets = diagram.widgets(None).exact();
     for &(id, left_y, right_y) in pair {
         let (from, to) = (Point::new(ends.x, left_y), Point::new(ends.right(), right_y));
@@ -137,8 +165,8 @@ pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right
     }
     let mut caption = Rect { y: pair[0].1.min(pair[1].2) - 56.0, height: 48.0, ..gap.inset(3.0, 0.0) };
     if caption.width >= 64.0 && caption.y >= gap.y {
-        let (font, color) = (font::BODY.middle(), ColorToken::InkSoft);
-        widgets.text(caption.take_top(16.0), strings::VIEW_SWAPPED.get(lang), font.bold(), color);
-        widgets.paragraph(caption, strings::VIEW_SWAPPED_DETAIL.get(lang), font, color);
+        let font = font::BODY.middle();
+        widgets.text(caption.take_top(16.0), strings::VIEW_SWAPPED.get(lang), font.bold(), ink);
+        widgets.paragraph(caption, detail.get(lang), font, ink);
     }
 }

@@ -41,12 +41,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: 
         let is_roomy = row.width >= ROOMY_WIDTH;
         let mut side =
             if is_roomy { row.take_right((row.width - 140.0).max(72.0)) } else { row.take_bottom(13.0) };
-        // The key stays the same when the stamp is added, so that the bubble moves on to the screen.
-        let mut chip = label::chip(id).pending_if(true).with_datum(strings::message_name(&id));
-        let stamped = label::stamp(stamp).map(|stamp| format!("{} {stamp}", chip.label));
-        if let Some(stamped) = stamped.filter(|text| font::CAPTION.bold().width_of(text) + 16.0 <= row.width)
-        {
-            chip.label = stamped;
+        let mut chip = label::chip(id).pending_if(true);
+        if let Some(stamped) = label::stamp(stamp).map(|stamp| format!("{} {stamp}", chip.label)) {
+            chip = label::relabeled(chip, stamped, row.width);
         }
         widgets.bubble(row, &chip, text);
         if shows_reasons && is_roomy {

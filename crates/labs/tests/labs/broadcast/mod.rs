@@ -1,3 +1,4 @@
 //! Tests of the broadcast lab.
 
+mod diagram;
 mod monitors;
