@@ -24,9 +24,9 @@ type Step<'a> = TypedStep<'a, NtpNode>;
 
 /// A run in which a latency spike makes a reply take longer than its request.
 const SLOW_REPLY_RUN: &str =
-    "clocks:ignores-delay;r1;s1;@50000latency.n1-n2.60000;@170000latency.n1-n2.20000";
+    "clocks:ignores-delay;r1;s1;poll_us=400000;@50000latency.n1-n2.60000;@170000latency.n1-n2.20000";
 /// A run in which the laptop is set ahead, so that its next exchange steps it back.
-const BACKWARD_STEP_RUN: &str = "clocks:wall-clock-duration;r1;s1;@50000do.n2.advance.400";
+const BACKWARD_STEP_RUN: &str = "clocks:wall-clock-duration;r1;s1;poll_us=400000;@50000do.n2.advance.400";
 
 pub(super) static NTP: VariantRow<NtpModel> = variant::NTP
     .correct(ASSUMPTIONS, &[property::OFFSET_ERROR, property::NONNEGATIVE_DURATION])

@@ -61,8 +61,9 @@ fn setting_the_clock_abandons_the_exchange() {
 
 #[test]
 fn the_bound_allows_for_drift_but_not_for_a_jump_of_the_hardware_clock() {
-    let violations =
-        |rest| violations_of(&observe(&format!("clocks:ntp;r1;s1;{rest}"), 3_000_000, |_, _| {}));
+    let violations = |rest| {
+        violations_of(&observe(&format!("clocks:ntp;r1;s1;poll_us=400000;{rest}"), 3_000_000, |_, _| {}))
+    };
     assert_eq!(violations("drift_ppm=100000;latency_us=0-0;processing_us=100000"), BTreeSet::new());
     assert!(violations("@105000step.n2.-80000").contains("offset-error"));
 }
