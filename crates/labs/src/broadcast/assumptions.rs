@@ -1,8 +1,9 @@
 //! The faults that broadcast tolerates, and how long it takes to settle.
 
 use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::lab::{Assumptions, MIN_SETTLE_TIME_US};
+use faultscope_protocol::broadcast::WINDOW;
 use faultscope_sim::FaultKind;
 
 use super::model::BroadcastModel;
@@ -19,8 +20,12 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 pub(super) const MAJORITY_ASSUMPTIONS: Assumptions = Assumptions { max_down_percent: 49, ..ASSUMPTIONS };
 
 impl LabAssumptions for BroadcastModel {
-    /// Allows one retransmission for each of the three phases of ISIS, and one for a full window.
+    /// Allows one retransmission for each of the three phases of ISIS, and one for a full window. Each may wait behind
+    /// a disk write for every outstanding message.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        (4 * (settings.read(setting::RETRY_US) + settings.round_trip_us())).max(MIN_SETTLE_TIME_US)
+        let outstanding = u64::from(WINDOW) * u64::from(settings.read(setting::PROCESSES));
+        let writes_us = outstanding * settings.read(engine::DISK_US).1;
+        (4 * (writes_us + settings.read(setting::RETRY_US) + settings.round_trip_us()))
+            .max(MIN_SETTLE_TIME_US)
     }
 }

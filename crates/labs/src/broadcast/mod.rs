@@ -48,8 +48,8 @@ const TOTAL: &[PropertyId] = &[TOTAL_ORDER, INTEGRITY, VALIDITY];
 const CAUSAL_TOTAL: &[PropertyId] = &[TOTAL_ORDER, CAUSAL_ORDER, FIFO_ORDER, INTEGRITY, VALIDITY];
 
 /// Alice reaches only Bob, and then crashes.
-const CRASHED_SENDER_RUN: &str =
-    "broadcast:best-effort;r1;s1;automatic=off;@5000cut.n3;@10000do.n1.broadcast;@40000crash.n1";
+const CRASHED_SENDER_RUN: &str = "broadcast:best-effort;r1;s1;automatic=off;@5000cut.n3;@10000do.n1.broadcast;\
+    @35000heal;@40000crash.n1";
 /// Bob's reply overtakes Alice's question on the way to Carol.
 const EARLY_REPLY_RUN: &str = "broadcast:fifo-replies;r1;s1;automatic=off;@1000latency.n1-n3.45000;\
     @10000do.n1.broadcast;@25000do.n2.broadcast";

@@ -121,13 +121,14 @@ impl Step<'_, '_> {
             self.deliver(id);
         }
         self.deliver_ready(Some(id));
-        self.commit();
+        self.commit(true);
         Reply::Sent(id)
     }
 
     fn receive(&mut self, from: NodeId, message: Message) {
         let id = message.id();
         let ack = (!matches!(message, Message::Ack { .. })).then(|| (from, message.ack()));
+        let queue_before = self.process.queue.clone();
         let mut new_entry = None;
         match message {
             // Without an acknowledgement, the message will be sent again.
@@ -145,7 +146,7 @@ impl Step<'_, '_> {
         }
         self.deliver_ready(new_entry);
         self.sends.extend(ack);
-        self.commit();
+        self.commit(self.process.queue != queue_before);
     }
 
     /// Queues and relays a message, and returns whether it was new.
@@ -261,10 +262,10 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Writes the state and emits the output. A step without output only recorded an acknowledgement, which is
-    /// safe to forget.
-    fn commit(&mut self) {
-        if !self.notes.is_empty() || !self.sends.is_empty() {
+    /// Emits the output, after writing the state if the queue changed. Acknowledgements are safe to forget, and a write
+    /// for each duplicate would let retransmissions overload a slow disk.
+    fn commit(&mut self, has_queue_changed: bool) {
+        if has_queue_changed {
             self.fx.persist_forced(Some(self.process.clone()));
         }
         self.notes.drain(..).for_each(|note| self.fx.note(note));
