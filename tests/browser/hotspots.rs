@@ -6,6 +6,8 @@ use super::lab_page::{Point, click_targets, wait_for_lab, wait_for_url};
 checks![
     Once(mouse_drags_a_message_and_switches_the_variant),
     Once(finger_drags_a_message),
+    Once(click_holds_a_message),
+    Once(clock_hand_can_be_dragged),
     Once(keyboard_adds_an_event),
 ];
 
@@ -36,6 +38,29 @@ fn finger_drags_a_message() {
     let [from, to] = timeline_ends(&mut page);
     page.swipe(from, to);
     wait_for_url(&mut page, "do.n1.send.n3", true);
+    page.finish();
+}
+
+/// Opens a run, and returns the position of the first hotspot whose label starts with `prefix`.
+fn open_at_hotspot(lab: &str, rest: &str, prefix: &str) -> (Page, Point) {
+    let mut page = Page::open_run(&format!("{lab}:{rest}"), View::DESKTOP);
+    wait_for_lab(&mut page, lab);
+    let mut targets = click_targets(&mut page).into_iter();
+    (page, targets.find(|(name, _)| name.starts_with(&format!("hotspot:{prefix}"))).unwrap().1)
+}
+
+fn click_holds_a_message() {
+    let run = "causal;r1;s1;automatic=off;disk_us=0-0;@1000do.n1.broadcast;t5";
+    let (mut page, (x, y)) = open_at_hotspot("broadcast", run, "Hold");
+    page.click_at(x, y);
+    wait_for_url(&mut page, "hold.n1", true);
+    page.finish();
+}
+
+fn clock_hand_can_be_dragged() {
+    let (mut page, (x, y)) = open_at_hotspot("clocks", "ntp;r1;s1;polling=off", "Set");
+    page.drag((x - 10.0, y - 25.0), (x + 25.0, y + 8.0));
+    wait_for_url(&mut page, "do.n2.", true);
     page.finish();
 }
 
