@@ -15,8 +15,6 @@
 //! [`Protocol::handle`]: faultscope_core::Protocol::handle
 
 pub mod balance;
-pub mod broadcast;
-pub mod clocks;
 pub mod commit;
 pub mod coordination;
 pub mod detector;

@@ -5,8 +5,6 @@
 //! are in `tests/conformance`.
 
 mod balance;
-mod broadcast;
-mod clocks;
 mod commit;
 mod coordination;
 mod detector;

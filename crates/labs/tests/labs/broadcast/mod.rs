@@ -1,4 +1,0 @@
-//! Tests of the broadcast lab.
-
-mod diagram;
-mod monitors;
