@@ -56,19 +56,27 @@ const fetchMainModule = async (url) => {
   return unpackModule(await response.arrayBuffer());
 };
 
-// Reverses `xtask/src/chunks/packing.rs`, which also defines `STREAM_COUNT` and `OPERAND_STREAMS`.
+// Reverses `xtask/src/chunks/packing.rs`, which also defines the constants.
 const unpackModule = (buffer) => {
-  const packed = new Uint8Array(buffer), lengths = new Uint32Array(buffer, 0, STREAM_COUNT + 2);
-  let offset = lengths.byteLength;
-  const cursors = lengths.map((length) => (offset += length) - length);
+  const packed = new Uint8Array(buffer), header = new Uint32Array(buffer, 0, STREAM_COUNT + 3);
+  let offset = header.byteLength;
+  const cursors = header.subarray(1).map((length) => (offset += length) - length);
   const [before, after] = cursors.subarray(STREAM_COUNT);
-  const module = new Uint8Array(packed.length - lengths.byteLength);
+  const module = new Uint8Array(header[0]);
   const codeEnd = module.length - (packed.length - after);
   const operandStreams = Array.from({ length: 256 }, (_, opcode) => OPERAND_STREAMS[opcode] ?? []);
-  for (let at = after - before; at < codeEnd;) {
-    const streams = operandStreams[module[at++] = packed[cursors[0]++]];
+  for (let at = after - before, start = at; at < codeEnd;) {
+    const opcode = packed[cursors[0]++], streams = operandStreams[opcode];
+    if (opcode === TERMINATOR) {
+      const size = [];
+      for (let rest = at - start; rest > 0; rest >>= 7) size.push(rest > 0x7f ? rest | 0x80 : rest);
+      module.copyWithin(start + size.length, start, at).set(size, start);
+      start = at += size.length;
+    } else {
+      module[at++] = opcode === ESCAPE ? packed[cursors[0]++] : opcode;
+    }
     for (let operand = 0; operand < streams.length; operand++) {
-      while (at < codeEnd && (module[at++] = packed[cursors[streams[operand]]++]) & 0x80);
+      while ((module[at++] = packed[cursors[streams[operand]]++]) & 0x80);
     }
   }
   module.set(packed.subarray(before, after));

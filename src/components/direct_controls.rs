@@ -1,12 +1,12 @@
-//! A lab's direct controls: the buttons, sliders and text fields next to its diagram.
+//! A lab's direct controls: the buttons, sliders, switches and text fields next to its diagram.
 
 use faultscope_controller::intent::Intent;
-use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
 use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::Action;
-use web_sys::HtmlInputElement;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::components::panels::PanelProps;
@@ -39,6 +39,7 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
         let control = match kind {
             ControlKind::Button(actions) => button(label, actions, &panel.on_intent),
             ControlKind::Slider { key, stops } => slider(label, key, stops, &session, &panel.on_intent),
+            ControlKind::Switch(options) => switch(label, &options, panel),
             ControlKind::TextField(key) => text_field(label, key, index, &draft, &session, &panel.on_intent),
         };
         html! { <key={index}>{ control }</> }
@@ -56,6 +57,43 @@ fn button(label: &'static str, actions: Vec<Action>, on_intent: &Callback<Intent
     let onclick =
         (!is_disabled).then(|| on_intent.reform(move |_: MouseEvent| Intent::ActAndPlay(actions.clone())));
     html! { <button type="button" class="btn" aria-disabled={is_disabled.then_some("true")} {onclick}>{ label }</button> }
+}
+
+/// Renders a switch twice: as a row of buttons, and as the menu that replaces them on a small screen.
+fn switch(label: &'static str, options: &[SwitchOption], panel: &PanelProps) -> Html {
+    let (mut buttons, mut items, mut intents) = (Vec::new(), Vec::new(), Vec::new());
+    for SwitchOption { label, interaction, is_selected } in options {
+        let (text, intent) = (
+            label.get(panel.lang),
+            Intent::Interact { interaction: interaction.clone(), keeps_selection: true },
+        );
+        intents.push(intent.clone());
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| intent.clone());
+        buttons.push(html! { <button type="button" aria-pressed={is_selected.to_string()} {onclick}>{ text }</button> });
+        // An option that the user has chosen ignores its attribute from then on, so a change replaces it.
+        items.push(
+            html! { <option key={format!("{text}{is_selected}")} selected={*is_selected}>{ text }</option> },
+        );
+    }
+    if !options.iter().any(|option| option.is_selected) {
+        items.push(html! { <option key="none" selected=true disabled=true>{ "–" }</option> });
+    }
+    let on_intent = panel.on_intent.clone();
+    let onchange = Callback::from(move |event: Event| {
+        let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
+        if let Some(intent) = usize::try_from(index).ok().and_then(|index| intents.get(index)) {
+            on_intent.emit(intent.clone());
+        }
+    });
+    html! {
+        <>
+            <div class="option-buttons" role="group" aria-label={label}><span aria-hidden="true">{ label }</span>{ buttons }</div>
+            <label class="option-menu">
+                <span><i>{ label }</i></span>
+                <select class="field" {onchange}>{ items }</select>
+            </label>
+        </>
+    }
 }
 
 fn slider(
@@ -104,6 +142,13 @@ fn text_field(
     };
     let value =
         draft.as_ref().filter(|(edited, _)| *edited == index).map_or(stored, |(_, text)| text).to_owned();
+    // While the run is paused, the effect of the text may still lie ahead.
+    let play = on_intent.reform(|()| Intent::Play);
+    let onkeydown = Callback::from(move |event: KeyboardEvent| {
+        if event.key() == "Enter" && !event.is_composing() {
+            play.emit(());
+        }
+    });
     let (set_draft, on_intent) = (draft.setter(), on_intent.clone());
     let oninput = Callback::from(move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
@@ -113,10 +158,10 @@ fn text_field(
     });
     let set_draft = draft.setter();
     html! {
-        <label>
+        <label class="text-control">
             <span><i>{ label }</i></span>
             <input class="field" type="text" autocomplete="off" autocapitalize="off" spellcheck="false" {value} {oninput}
-                onblur={move |_| set_draft.set(None)} />
+                {onkeydown} onblur={move |_| set_draft.set(None)} />
         </label>
     }
 }

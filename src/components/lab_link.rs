@@ -4,7 +4,7 @@
 //! destination when it is hovered or clicked.
 
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_labs::{LabSummary, catalogue};
+use faultscope_labs::catalogue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::prelude::*;
@@ -12,12 +12,7 @@ use yew::prelude::*;
 use crate::platform::{embed, route};
 
 /// Renders a link to a part of a lab.
-pub(crate) fn lab_link(
-    lab: &'static LabSummary,
-    to: Destination,
-    class: &'static str,
-    content: Html,
-) -> Html {
+pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, content: Html) -> Html {
     let href = to.url(lab);
     let onclick = {
         let to = to.clone();
@@ -34,21 +29,21 @@ pub(crate) fn lab_link(
         let anchor = event.target_dyn_into::<Element>().and_then(|target| target.closest("a").ok().flatten());
         let to = to.clone();
         spawn_local(async move {
-            if let (Some(anchor), Ok(_)) = (anchor, catalogue::load_lab(lab.id).await) {
+            if let (Some(anchor), Ok(_)) = (anchor, catalogue::load_lab(lab).await) {
                 // Setting `href` cannot fail.
                 let _ = anchor.set_attribute("href", &to.url(lab));
             }
         });
     });
-    html! { <a {class} data-lab={lab.id} {href} {onclick} {onpointerover}>{ content }</a> }
+    html! { <a {class} data-lab={lab} {href} {onclick} {onpointerover}>{ content }</a> }
 }
 
 /// Loads the lab and navigates to a destination.
-pub(crate) fn open(destination: Destination, lab: &'static LabSummary) {
+pub(crate) fn open(destination: Destination, lab: &'static str) {
     spawn_local(async move {
         // If the lab fails to load, navigating tries again and reports the error.
-        let _ = catalogue::load_lab(lab.id).await;
+        let _ = catalogue::load_lab(lab).await;
         destination.lesson(lab).into_iter().for_each(embed::request_lesson);
-        route::navigate(lab.id);
+        route::navigate(lab);
     });
 }

@@ -85,7 +85,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
         // While an input method is composing, Enter only confirms the text.
         let is_submitted = event.key() == "Enter" && !event.is_composing();
         if let Some((lab, destination)) = best_match.clone().filter(|_| is_submitted) {
-            lab_link::open(destination, lab);
+            lab_link::open(destination, lab.id);
         }
     });
     let set_query = query.setter();

@@ -188,6 +188,9 @@ impl Component for LabPage {
         } else {
             self.paint(ctx);
         }
+        if self.diagrams.has_unlisted_hotspots() {
+            ctx.link().send_message(Msg::Input(Input::RefreshPanels));
+        }
         self.report_state();
     }
 

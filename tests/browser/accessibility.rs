@@ -262,8 +262,10 @@ fn accessible_list_matches_diagram(lab: &'static Lab) {
         page.key("ArrowRight");
         wait_for_step(&mut page, step);
         let painted: Vec<String> = click_targets(&mut page).into_keys().collect();
-        let listed =
-            page.eval("[...document.querySelectorAll('[data-item]')].map(it => it.dataset.item).sort()");
+        let listed = page.eval(
+            "[...document.querySelectorAll('[data-item], .hotspot')]
+                .map(it => it.dataset.item ?? `hotspot:${it.textContent}`).sort()",
+        );
         let listed: Vec<String> = serde_json::from_value(listed).unwrap();
         // A message that was just dropped is still drawn but cannot be selected.
         let missing: Vec<&String> = listed.iter().filter(|item| !painted.contains(item)).collect();

@@ -56,7 +56,7 @@ fn slider_and_text_field_keep_the_time() {
                 page.type_text("User:42");
                 format!("{key}=_0055_ser_003a_42")
             }
-            ControlKind::Button(_) => continue,
+            ControlKind::Button(_) | ControlKind::Switch(_) => continue,
         };
         wait_for_url(&mut page, &expected, true);
         page.wait_for(&format!("document.querySelector('.app').dataset.nowUs === '{before_us}'"));

@@ -8,7 +8,7 @@ use faultscope_labs::LABS;
 use super::harness::{Page, View, checks};
 use super::lab_page::{
     Point, click_targets, diagram_svg, final_hash, first_server, horizontal_overflow, native_session,
-    node_positions, open_at, reload, step_to_clickable_message, wait_for_url,
+    node_positions, open_at, partition_line, reload, select_message, step_to_clickable_message, wait_for_url,
 };
 
 checks![
@@ -143,7 +143,7 @@ fn popover_does_not_cover_selection(lab: &'static Lab) {
         }
         page.key("Escape");
         let (number, at) = step_to_clickable_message(&mut page);
-        page.click_at(at.0, at.1);
+        select_message(&mut page, at);
         let [popover, _] = popover_and_canvas_bounds(&mut page);
         assert!(
             distance_to_rect(popover, at) > 12.0,
@@ -181,19 +181,10 @@ fn popover_follows_moving_message() {
 
 fn swipe_creates_partition(lab: &'static Lab) {
     let mut page = open_at(lab, 60, View::PHONE);
-    let mut nodes = node_positions(&mut page);
-    nodes.sort_by(|one, other| one.1.0.total_cmp(&other.1.0));
-    let gap =
-        nodes.windows(2).max_by(|a, b| (a[1].1.0 - a[0].1.0).total_cmp(&(b[1].1.0 - b[0].1.0))).unwrap();
-    let x = (gap[0].1.0 + gap[1].1.0) / 2.0;
-    let canvas = page.eval(
-        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
-            return [box.top + 20, box.bottom - 20]; })()",
-    );
-    let [top, bottom]: [f64; 2] = serde_json::from_value(canvas).unwrap();
+    let (from, to, _) = partition_line(&mut page);
     page.tap(".faults [data-key=X]");
     page.wait_for("document.querySelector('.diagram').dataset.tool === 'cut'");
-    page.swipe((x, top), (x, bottom));
+    page.swipe(from, to);
     wait_for_url(&mut page, "cut.", true);
     page.finish();
 }

@@ -8,8 +8,8 @@ use faultscope_labs::LABS;
 
 use super::harness::{Page, View, checks};
 use super::lab_page::{
-    Point, click_targets, current_step, diagram_svg, first_server, native_session, node_positions, open_at,
-    reload, step_to_clickable_message, text_content, wait_for_url, wait_until_hatched,
+    Point, click_targets, current_step, diagram_svg, first_server, native_session, open_at, partition_line,
+    reload, select_message, step_to_clickable_message, text_content, wait_for_url, wait_until_hatched,
 };
 
 checks![
@@ -131,23 +131,6 @@ fn dragged_line_partitions_until_healed(lab: &'static Lab) {
     page.finish();
 }
 
-/// Returns the endpoints of a vertical line through the widest gap between nodes, and the nodes to its left.
-fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
-    let mut nodes = node_positions(page);
-    nodes.sort_by(|a, b| a.1.0.total_cmp(&b.1.0));
-    let width = |pair: &[(NodeId, Point)]| pair[1].1.0 - pair[0].1.0;
-    let widest = nodes.windows(2).max_by(|a, b| width(a).total_cmp(&width(b))).unwrap();
-    assert!(width(widest) > 4.0, "no horizontal gap between nodes: {nodes:?}");
-    let x = (widest[0].1.0 + widest[1].1.0) / 2.0;
-    let span = page.eval(
-        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
-            return [box.y + box.height * 0.3, box.y + box.height * 0.7]; })()",
-    );
-    let end = |index: usize| (x, span[index].as_f64().unwrap());
-    let left = nodes.iter().filter(|(_, at)| at.0 < x).map(|(node, _)| *node).collect();
-    (end(0), end(1), left)
-}
-
 fn line_that_separates_no_nodes_shows_notice() {
     let mut page = open_at(LABS[0], 60, View::DESKTOP);
     page.key("x");
@@ -168,7 +151,7 @@ fn line_that_separates_no_nodes_shows_notice() {
 fn in_flight_message_can_be_inspected_and_dropped(lab: &'static Lab) {
     let mut page = open_at(lab, 20, View::DESKTOP);
     let (message_id, at) = step_to_clickable_message(&mut page);
-    page.click_at(at.0, at.1);
+    select_message(&mut page, at);
     page.wait_for(&format!(
         "document.querySelector('[data-item=message-{message_id}]').getAttribute('aria-pressed') === 'true'"
     ));

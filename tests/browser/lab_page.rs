@@ -156,6 +156,37 @@ pub(crate) fn step_to_clickable_message(page: &mut Page) -> (u64, Point) {
     panic!("no clickable message within 200 steps: {:?}", click_targets(page))
 }
 
+/// Selects a message with a click or, if a click there would use a hotspot, with a right click.
+pub(crate) fn select_message(page: &mut Page, (x, y): Point) {
+    page.move_to(x, y);
+    page.settle();
+    if page.eval("document.querySelector('.diagram-canvas').hasAttribute('data-hotspot')") == true {
+        page.right_click_at(x, y);
+    } else {
+        page.click_at(x, y);
+    }
+}
+
+/// Returns the ends of a line through the widest gap between nodes, and the nodes to its left or above it. The line
+/// is vertical unless the nodes form one column.
+pub(crate) fn partition_line(page: &mut Page) -> (Point, Point, Vec<NodeId>) {
+    let mut nodes = node_positions(page);
+    let is_column = nodes.iter().all(|(_, at)| (at.0 - nodes[0].1.0).abs() <= 4.0);
+    let across = |(_, at): &(NodeId, Point)| if is_column { at.1 } else { at.0 };
+    nodes.sort_by(|a, b| across(a).total_cmp(&across(b)));
+    let width = |pair: &[(NodeId, Point)]| across(&pair[1]) - across(&pair[0]);
+    let widest = nodes.windows(2).max_by(|a, b| width(a).total_cmp(&width(b))).unwrap();
+    assert!(width(widest) > 4.0, "no gap between nodes: {nodes:?}");
+    let middle = across(&widest[0]) + width(widest) / 2.0;
+    let span = page.eval(
+        "(() => { const box = document.querySelector('.diagram-canvas').getBoundingClientRect();
+            return [0.3, 0.7].map(part => [box.x + box.width * part, box.y + box.height * part]); })()",
+    );
+    let span: [Point; 2] = serde_json::from_value(span).unwrap();
+    let [from, to] = span.map(|(x, y)| if is_column { (x, middle) } else { (middle, y) });
+    (from, to, nodes.iter().filter(|node| across(node) < middle).map(|(node, _)| *node).collect())
+}
+
 /// Returns whether the SVG draws `node` hatched, which marks it as crashed.
 pub(crate) fn is_hatched(svg: &str, node: NodeId) -> bool {
     let subject = format!("data-subject=\"node-{}\"", node.code());

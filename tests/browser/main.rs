@@ -27,6 +27,7 @@ mod first_frames;
 mod harness;
 mod history;
 mod home;
+mod hotspots;
 mod keyboard;
 mod lab_page;
 mod lazy_loading;
@@ -85,6 +86,7 @@ fn main() -> std::process::ExitCode {
         first_frames::CHECKS,
         history::CHECKS,
         home::CHECKS,
+        hotspots::CHECKS,
         keyboard::CHECKS,
         lazy_loading::CHECKS,
         learning_platforms::CHECKS,

@@ -67,7 +67,7 @@ fn browser_outcome(page: &mut Page, spec: &str) -> Outcome {
 fn full_spec(lab: &Lab) -> String {
     let variant = lab.variants[0].info().id;
     format!(
-        "{}:{variant};r1;s7;loss_ppm=1000;@153200+1crash.n2;@300000cut.n1;@400000heal;@500000restart.n2;t33",
+        "{}:{variant};r1;s7;loss_ppm=1000;@153200+1crash.n1;@300000cut.n1;@400000heal;@500000restart.n1;t33",
         lab.id
     )
 }

@@ -643,7 +643,8 @@ pub(crate) enum Invocation {
 pub(crate) fn parse_settings(set: &[String]) -> Result<Vec<(String, String)>, CliError> {
     let mut pairs: Vec<(String, String)> = Vec::new();
     for arg in set {
-        let pair = arg.split_once('=').filter(|(_, value)| !value.contains('='));
+        // A second `=` suggests a second setting, unless it is part of a text such as `w1(x=11)`.
+        let pair = arg.split_once('=').filter(|(_, value)| !value.contains('=') || value.contains('('));
         let (key, value) = pair.ok_or_else(|| {
             CliError::Input(format!("--set {arg}: expected KEY=VALUE; repeat --set for each setting"))
         })?;

@@ -94,6 +94,8 @@ pub struct SelectionState {
     pub highlight: Highlight,
     /// The nodes emphasised by the lesson.
     pub lesson_nodes: Vec<NodeId>,
+    /// What is selected within the lab's own picture, in numbers that its view defines.
+    pub in_picture: Vec<u32>,
     /// The fault that the next click or drag applies.
     pub tool: Option<Tool>,
     /// The node being moved by keyboard. Consecutive moves form one undo step.

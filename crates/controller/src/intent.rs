@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomFaults};
 use faultscope_sim::{Action, ScheduledAction};
@@ -42,6 +43,8 @@ pub enum ThemeChoice {
 pub enum Intent {
     /// Starts or pauses playback. In a lesson, plays the next step, or lets time pass in an exercise.
     TogglePlay,
+    /// Starts playback, unless a lesson controls it.
+    Play,
     /// Pauses playback.
     Pause,
     /// Moves the cursor one step forward.
@@ -70,6 +73,17 @@ pub enum Intent {
     Act(Action),
     /// Applies actions at the cursor and starts playback, so that their effect is seen.
     ActAndPlay(Vec<Action>),
+    /// Uses a hotspot of the diagram or a switch.
+    Interact {
+        /// The effect.
+        interaction: Interaction,
+        /// Whether the selection within the picture outlasts a change of the run.
+        keeps_selection: bool,
+    },
+    /// Pauses playback, and sets the selection within the picture, as at the start of a drag.
+    PauseAndSelect(Vec<u32>),
+    /// Ends a drag that has missed every drop target.
+    CancelDrag,
     /// Replaces the run's actions.
     ReplaceActions(Vec<ScheduledAction>),
     /// Undoes the last action.

@@ -43,9 +43,10 @@ pub fn unit_of(lab: &str) -> Option<(usize, &'static CourseUnit)> {
     (1..).zip(UNITS).find(|(_, unit)| unit.labs.contains(&lab))
 }
 
-/// Returns the lab that follows `lab` in the course.
-pub fn next_lab(lab: &str) -> Option<&'static LabSummary> {
-    lab_summary(UNITS.iter().flat_map(|unit| unit.labs).skip_while(|id| **id != lab).nth(1)?)
+/// Returns the id and title of the lab that follows `lab` in the course.
+pub fn next_lab(lab: &str) -> Option<(&'static str, LocalizedText)> {
+    let next = UNITS.iter().flat_map(|unit| unit.labs).skip_while(|id| **id != lab).nth(1)?;
+    catalogue::TITLES.iter().copied().find(|(id, _)| id == next)
 }
 
 #[cfg(test)]
@@ -56,8 +57,8 @@ mod tests {
 
     #[test]
     fn following_the_course_visits_every_lab() {
-        let labs = std::iter::successors(lab_summary(UNITS[0].labs[0]), |lab| next_lab(lab.id));
-        let numbers: Vec<usize> = labs.take(100).map(|lab| unit_of(lab.id).unwrap().0).collect();
+        let labs = std::iter::successors(Some(UNITS[0].labs[0]), |lab| Some(next_lab(lab)?.0));
+        let numbers: Vec<usize> = labs.take(100).map(|lab| unit_of(lab).unwrap().0).collect();
         assert_eq!(numbers.len(), LAB_SUMMARIES.len());
         assert!(numbers.is_sorted() && numbers.last() == Some(&UNITS.len()), "{numbers:?}");
     }

@@ -2,8 +2,7 @@
 
 use faultscope_framework::run::import::percent_decode;
 use faultscope_framework::run::session::{SavedBranch, Session};
-use faultscope_labs::LabSummary;
-use faultscope_labs::catalogue::all_summaries;
+use faultscope_labs::catalogue::OPENINGS;
 
 /// A run as the browser's history stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,19 +59,19 @@ impl Route {
 
     /// Returns whether the URL names a lab but no run.
     pub fn is_lab_link(&self) -> bool {
-        matches!(self, Self::Run(text) if named_lab(text).is_some())
+        matches!(self, Self::Run(text) if opening_of(text).is_some())
     }
 }
 
-/// Returns the lab whose id is `text`, ignoring case and trailing punctuation.
-fn named_lab(text: &str) -> Option<&'static LabSummary> {
+/// Returns the opening scenario of the lab whose id is `text`, ignoring case and trailing punctuation.
+fn opening_of(text: &str) -> Option<&'static str> {
     let id = text.trim_end_matches(['.', ')', '。', '）']);
-    all_summaries().find(|lab| lab.id.eq_ignore_ascii_case(id))
+    OPENINGS.iter().find(|(known, _)| known.eq_ignore_ascii_case(id)).map(|(_, opening)| *opening)
 }
 
 /// Expands a lab's id to its opening scenario, and returns any other text unchanged.
 pub fn expand_lab_id(text: String) -> String {
-    named_lab(&text).map_or(text, |lab| lab.opening.to_owned())
+    opening_of(&text).map_or(text, str::to_owned)
 }
 
 /// Percent-encodes a run spec as a fragment, including the `#`.

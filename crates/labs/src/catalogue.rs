@@ -45,8 +45,6 @@ pub struct LabSummary {
     pub keywords: &'static str,
     /// The run spec of the home page preview.
     pub preview: &'static str,
-    /// The run spec of the scenario that a link to the lab plays.
-    pub opening: &'static str,
 }
 
 impl LabSummary {
@@ -66,7 +64,6 @@ impl LabSummary {
             },
             keywords: lab.keywords,
             preview: lab.preview_spec,
-            opening: lab.opening,
         }
     }
 }
@@ -87,6 +84,8 @@ static LOADED_LABS: Mutex<Vec<&'static Lab>> = Mutex::new(Vec::new());
 
 /// The lab whose servers run the user's program. It is not part of the course, and has no card on the home page.
 pub static CODING_LAB: LabSummary = LabSummary::from_lab(&crate::playground::LAB, "echo");
+
+const CODING_LAB_ID: &str = crate::playground::LAB.id;
 
 /// The coding lab, and a future that loads the JavaScript interpreter that it needs.
 type CodingChunk = (&'static Lab, Pin<Box<dyn Future<Output = Result<(), faultscope_sandbox::LoadError>>>>);
@@ -111,6 +110,16 @@ macro_rules! catalogue {
 
         /// The summaries of the labs with built-in protocols, in home page order.
         pub static LAB_SUMMARIES: &[LabSummary] = &[$(LabSummary::from_lab(&crate::$name::LAB, $first)),*];
+
+        /// The id and the opening scenario of every lab, including the coding lab. Opening a link needs no more, so
+        /// it does not download the summaries.
+        pub static OPENINGS: &[(&str, &str)] = &[
+            $((crate::$name::LAB.id, crate::$name::LAB.opening),)*
+            (CODING_LAB_ID, crate::playground::LAB.opening),
+        ];
+
+        /// The id and the title of every lab with a built-in protocol, for links that need no more of its summary.
+        pub static TITLES: &[(&str, LocalizedText)] = &[$((crate::$name::LAB.id, crate::$name::LAB.title)),*];
 
         mod chunks {
             use super::{Lab, ChunkLoadError};
@@ -137,7 +146,7 @@ macro_rules! catalogue {
             }
             let lab = match id {
                 $(stringify!($name) => chunks::$name().await?,)*
-                _ if id == CODING_LAB.id => {
+                CODING_LAB_ID => {
                     let (lab, interpreter) = chunks::playground().await?;
                     interpreter.await.map_err(|_| ChunkLoadError)?;
                     lab
@@ -169,6 +178,11 @@ catalogue! {
     mapreduce: "mapreduce",
     failover: "witness",
     incident: "whole",
+    clocks: "vector",
+    broadcast: "causal",
+    isolation: "repeatable-read",
+    crdt: "or-set",
+    byzantine: "oral",
 }
 
 /// Loads the lab that `link` refers to, if any. An invalid link is reported later, when the run is opened.
@@ -187,7 +201,7 @@ pub fn pending_lab(link: &str) -> Option<String> {
     let unpacked = link::decompress(link).ok().flatten().or_else(|| link::decompress_prefix(link));
     // The lab id is a prefix, so the rest of the spec need not parse.
     let id = unpacked.as_deref().unwrap_or(link).split_once(':')?.0.trim().to_owned();
-    (lab(&id).is_none() && all_summaries().any(|summary| summary.id == id)).then_some(id)
+    (lab(&id).is_none() && OPENINGS.iter().any(|(known, _)| *known == id)).then_some(id)
 }
 
 /// Returns the lab with this id, if it is loaded.
@@ -208,7 +222,7 @@ pub fn lab_of(spec: &RunSpec) -> Result<&'static Lab, OpenError> {
 
 /// Builds the error for an unknown lab id, listing the valid ids.
 pub fn unknown_lab_error(id: &str) -> OpenError {
-    OpenError::UnknownLab(id.to_owned(), all_summaries().map(|lab| lab.id).collect())
+    OpenError::UnknownLab(id.to_owned(), OPENINGS.iter().map(|(id, _)| *id).collect())
 }
 
 /// Opens a plain or compressed run spec at its cursor, or at the start if it has none.

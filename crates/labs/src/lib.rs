@@ -8,13 +8,18 @@
 //! [`Variant`]: faultscope_framework::lab::Variant
 
 pub mod balance;
+pub mod broadcast;
+pub mod byzantine;
 pub mod catalogue;
+pub mod clocks;
 pub mod commit;
 mod coordination;
+pub mod crdt;
 pub mod detector;
 pub mod election;
 pub mod failover;
 pub mod incident;
+pub mod isolation;
 pub mod lock;
 pub mod mapreduce;
 pub mod paxos;

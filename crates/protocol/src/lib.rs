@@ -15,12 +15,17 @@
 //! [`Protocol::handle`]: faultscope_core::Protocol::handle
 
 pub mod balance;
+pub mod broadcast;
+pub mod byzantine;
+pub mod clocks;
 pub mod commit;
 pub mod coordination;
+pub mod crdt;
 pub mod detector;
 pub mod election;
 pub mod failover;
 pub mod incident;
+pub mod isolation;
 pub mod lock;
 pub mod mapreduce;
 pub mod paxos;

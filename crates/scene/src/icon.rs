@@ -37,6 +37,12 @@ pub enum Icon {
     Plane,
     /// A bed for a hotel booking.
     Bed,
+    /// A sword for the order to attack.
+    Sword,
+    /// A flag for the order to retreat.
+    Flag,
+    /// A mask for a Byzantine node.
+    Mask,
 }
 
 /// The paint mode of one part of an icon, which determines how the mark's colours apply to it.
@@ -64,7 +70,7 @@ pub(crate) const ICON_BOX: f64 = 16.0;
 
 impl Icon {
     /// All icons.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 19] = [
         Self::Lock,
         Self::Cylinder,
         Self::Frozen,
@@ -81,6 +87,9 @@ impl Icon {
         Self::Card,
         Self::Plane,
         Self::Bed,
+        Self::Sword,
+        Self::Flag,
+        Self::Mask,
     ];
 
     /// Returns the icon's parts in paint order.
@@ -103,6 +112,9 @@ impl Icon {
             Self::Card => CARD,
             Self::Plane => PLANE,
             Self::Bed => BED,
+            Self::Sword => SWORD,
+            Self::Flag => FLAG,
+            Self::Mask => MASK,
         }
     }
 
@@ -339,6 +351,44 @@ static BED: &[IconPart] = &[
         Segment::Close,
     ]),
 ];
+
+static SWORD: &[IconPart] = &[
+    filled(&[
+        move_to(-3.4, 1.2),
+        line_to(3.4, -5.6),
+        line_to(6.2, -6.2),
+        line_to(5.6, -3.4),
+        line_to(-1.2, 3.4),
+    ]),
+    stroke(&[move_to(-5.0, -0.4), line_to(0.4, 5.0), move_to(-2.3, 2.3), line_to(-6.0, 6.0)]),
+];
+
+static FLAG: &[IconPart] = &[stroke(&[
+    move_to(-4.5, 6.5),
+    line_to(-4.5, -5.5),
+    line_to(5.5, -5.5),
+    line_to(3.0, -2.5),
+    line_to(5.5, 0.5),
+    line_to(-4.5, 0.5),
+])];
+
+// The eyes wind in the opposite direction to the outline, which leaves them unfilled.
+static MASK: &[IconPart] = &[solid(&[
+    move_to(-8.0, -3.0),
+    curve_to(-5.0, -4.5, -2.0, -4.0, 0.0, -3.0),
+    curve_to(2.0, -4.0, 5.0, -4.5, 8.0, -3.0),
+    curve_to(8.0, 5.0, 3.0, 5.0, 0.0, 2.0),
+    curve_to(-3.0, 5.0, -8.0, 5.0, -8.0, -3.0),
+    Segment::Close,
+    move_to(-6.0, -1.5),
+    curve_to(-5.5, 1.5, -3.0, 1.5, -1.8, 0.5),
+    curve_to(-2.5, -1.5, -4.0, -2.0, -6.0, -1.5),
+    Segment::Close,
+    move_to(6.0, -1.5),
+    curve_to(4.0, -2.0, 2.5, -1.5, 1.8, 0.5),
+    curve_to(3.0, 1.5, 5.5, 1.5, 6.0, -1.5),
+    Segment::Close,
+])];
 
 #[cfg(test)]
 mod tests {

@@ -96,6 +96,9 @@ pub struct TextStyle {
 }
 
 impl TextStyle {
+    /// The Chinese punctuation marks that must not start a line.
+    pub const CLOSING_PUNCTUATION: [char; 9] = ['，', '。', '；', '：', '？', '！', '、', '）', '”'];
+
     /// Creates a regular, left-aligned sans-serif style of `size` pixels.
     #[must_use]
     pub const fn sans(size: f32) -> Self {
@@ -151,7 +154,7 @@ impl TextStyle {
         let mut lines: Vec<String> = Vec::new();
         for word in text.split_inclusive(can_precede_break) {
             // Closing punctuation may overhang the margin, so that no line starts with it.
-            let is_punctuation = word.starts_with(['，', '。', '；', '：', '？', '！', '、', '）', '”']);
+            let is_punctuation = word.starts_with(Self::CLOSING_PUNCTUATION);
             match lines.last_mut() {
                 Some(line)
                     if is_punctuation || self.width_of(line) + self.width_of(word.trim_end()) <= width =>

@@ -28,6 +28,9 @@ pub struct SimConfig {
     pub network: NetworkConfig,
     /// The default disk behaviour.
     pub disk: DiskConfig,
+    /// Whether the notes that wait for a forced write describe that write. If it survives a crash, the crash step
+    /// then emits them. Otherwise they describe what the node does afterwards, and a crash discards them.
+    pub has_durable_notes: bool,
     /// Whether scheduling is manual after boot, so that every delivery, timer and write completion requires
     /// an action.
     pub manual: bool,

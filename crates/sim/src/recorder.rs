@@ -11,6 +11,9 @@ use faultscope_core::Protocol;
 use crate::typed_view::{TypedStep, TypedWorld};
 use crate::world::{Step, World};
 
+/// The size assumed for a history that owns heap memory.
+const MAX_HISTORY_BYTES: usize = 8 << 10;
+
 /// A summary of the steps so far in a run of the protocol `P`. Use `()` for none.
 ///
 /// It is cloned on every seek and into every snapshot, so it must stay within about 8 KB however long the run.
@@ -29,6 +32,8 @@ pub trait Recorder: Send + Sync {
     fn record(&mut self, world: &World, step: &Step);
     /// Returns the history.
     fn history(&self) -> &dyn Any;
+    /// Estimates the size of a clone, in bytes.
+    fn estimated_bytes(&self) -> usize;
     /// Clones the recorder.
     fn clone_box(&self) -> Box<dyn Recorder>;
 }
@@ -56,6 +61,10 @@ impl<H: History<P>, P: Protocol> Recorder for TypedRecorder<H, P> {
 
     fn history(&self) -> &dyn Any {
         &self.0
+    }
+
+    fn estimated_bytes(&self) -> usize {
+        if std::mem::needs_drop::<H>() { MAX_HISTORY_BYTES } else { size_of::<H>() }
     }
 
     fn clone_box(&self) -> Box<dyn Recorder> {

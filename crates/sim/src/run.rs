@@ -425,15 +425,12 @@ impl Run {
     }
 }
 
-/// The assumed maximum size of a recorder, in bytes.
-const RECORDER_BYTES: usize = 8 << 10;
-
 impl SimState {
     fn unshared_bytes(&self, earlier: &Self) -> usize {
         self.world.unshared_bytes(&earlier.world)
             + self.properties.iter().map(|property| property.snapshot_bytes as usize).sum::<usize>()
             + self.stats.estimated_bytes()
-            + self.recorder.as_ref().map_or(0, |_| RECORDER_BYTES)
+            + self.recorder.as_ref().map_or(0, |recorder| recorder.estimated_bytes())
     }
 
     /// Returns the number of actions applied so far.

@@ -1072,7 +1072,10 @@ impl EffectContext<'_> {
         let (arrives_us, midpoint_us, outcome) = (message.arrives_us, message.midpoint_us(), message.outcome);
         let (slot, generation) = self.messages_in_flight.insert(message);
         match outcome {
-            DeliveryOutcome::Arrive => self.schedule(arrives_us, EventKind::Deliver { slot, generation }),
+            // The duplicate of a message that was held, or whose recipient is paused or busy, may be overdue.
+            DeliveryOutcome::Arrive => {
+                self.schedule(arrives_us.max(self.now_us), EventKind::Deliver { slot, generation });
+            }
             DeliveryOutcome::Lost | DeliveryOutcome::Partitioned => {
                 self.schedule(midpoint_us.max(self.now_us), EventKind::Drop { slot, generation });
             }

@@ -215,6 +215,7 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
             fifo: false,
         },
         disk: DiskConfig { force_us: disk_us, lazy_us: 50_000 },
+        has_durable_notes: false,
         manual: false,
         properties: vec![Property::new(
             PropertyId::unchecked("monotone"),

@@ -3,11 +3,16 @@
 //! They are apart from the labs so that the page loads them on demand. `faultscope_practice` defines the interface.
 
 mod balance;
+mod broadcast;
+mod byzantine;
+mod clocks;
 mod commit;
+mod crdt;
 mod detector;
 mod election;
 mod failover;
 mod incident;
+mod isolation;
 mod lock;
 mod mapreduce;
 mod paxos;
@@ -25,11 +30,16 @@ use faultscope_practice::Skill;
 pub fn skills(lab: &str) -> &'static [Skill] {
     match lab {
         "balance" => balance::SKILLS,
+        "broadcast" => broadcast::SKILLS,
+        "byzantine" => byzantine::SKILLS,
+        "clocks" => clocks::SKILLS,
         "commit" => commit::SKILLS,
+        "crdt" => crdt::SKILLS,
         "detector" => detector::SKILLS,
         "election" => election::SKILLS,
         "failover" => failover::SKILLS,
         "incident" => incident::SKILLS,
+        "isolation" => isolation::SKILLS,
         "lock" => lock::SKILLS,
         "mapreduce" => mapreduce::SKILLS,
         "paxos" => paxos::SKILLS,

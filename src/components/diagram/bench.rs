@@ -69,6 +69,8 @@ fn paint_options(props: &PageProps) -> PaintOptions {
         reduce_motion: false,
         motion_time_us: None,
         hides_answer: false,
+        picture_selection: Vec::new(),
+        exercise_verbs: None,
         masked_nodes: Vec::new(),
         selection: Selection::Nothing,
         highlight: ResolvedHighlight::default(),

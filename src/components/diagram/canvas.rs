@@ -9,10 +9,12 @@ use faultscope_controller::view::diagram::geometry::{
     center_of, draw_partition_line, node_centers, owning_subject, target_at, with_drag,
 };
 use faultscope_controller::view::diagram::gesture::{Gesture, GestureEvent};
+use faultscope_controller::view::diagram::hotspots::HotspotGesture;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::render::diagram::{Frame, Motion, render_into};
+use faultscope_framework::lab::interaction::Hotspot;
+use faultscope_framework::render::diagram::{Frame, Motion, render_with_hotspots};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_scene::{HitTarget, Point, Scene, SvgOptions, Theme, svg};
 use faultscope_sim::NodePosition;
@@ -47,9 +49,13 @@ pub(crate) struct PaintOptions {
     pub(crate) motion_time_us: Option<u64>,
     /// Whether a lesson is asking a question that the diagram must not give away.
     pub(crate) hides_answer: bool,
+    /// The verbs that the open exercise, if any, has a budget for.
+    pub(crate) exercise_verbs: Option<Vec<String>>,
     /// The nodes whose labels would reveal the answer.
     pub(crate) masked_nodes: Vec<NodeId>,
     pub(crate) selection: Selection,
+    /// What is selected within the lab's own picture.
+    pub(crate) picture_selection: Vec<u32>,
     pub(crate) highlight: ResolvedHighlight,
 }
 
@@ -82,6 +88,7 @@ pub(crate) struct DiagramCanvas {
     pub(super) hovered: Cell<Selection>,
     pub(crate) popover: Popover,
     gesture: RefCell<Gesture>,
+    hotspot_gesture: RefCell<HotspotGesture>,
     overlay: Option<PictureOverlay>,
 }
 
@@ -141,7 +148,20 @@ impl DiagramCanvas {
 
     /// Builds a world's scene, reusing the previous scene's allocations.
     pub(crate) fn build_scene(&self, frame: Frame<'_>, options: &RenderOptions) -> Scene {
-        render_into(self.scene.take().unwrap_or_default(), frame, options)
+        let (scene, hotspots) = render_with_hotspots(self.scene.take().unwrap_or_default(), frame, options);
+        self.hotspot_gesture.borrow_mut().hotspots = hotspots;
+        scene
+    }
+
+    /// Returns the hotspots of the latest frame.
+    pub(crate) fn hotspots(&self) -> Vec<Hotspot> {
+        self.hotspot_gesture.borrow().hotspots.iter().map(|placed| placed.hotspot.clone()).collect()
+    }
+
+    /// Returns the hotspot at a viewport position.
+    pub(super) fn hotspot_at(&self, x: f64, y: f64, is_touch: bool) -> Option<Hotspot> {
+        let gesture = self.hotspot_gesture.borrow();
+        gesture.hotspot_at(self.to_scene_point(x, y), is_touch).map(|placed| placed.hotspot.clone())
     }
 
     /// Paints the scene at `position`, with any movements under way, and keeps it for hit testing.
@@ -196,7 +216,10 @@ impl DiagramCanvas {
                 Selection::Message(message) => Some(message),
                 _ => None,
             },
+            selection: options.picture_selection.clone(),
+            hovered: self.hotspot_gesture.borrow().hovered,
             is_question_open: options.hides_answer,
+            exercise_verbs: options.exercise_verbs.clone(),
             masked_nodes: options.masked_nodes.clone(),
             is_dashboard: options.is_dashboard,
             dragged: with_drag(session.node_positions(), self.dragged.get()),
@@ -261,6 +284,9 @@ impl DiagramCanvas {
 
     /// Starts a gesture.
     pub(crate) fn on_press(&self, x: f64, y: f64, is_touch: bool, tool: Option<Tool>) {
+        if tool.is_none() && self.hotspot_gesture.borrow_mut().on_press(self.to_scene_point(x, y), is_touch) {
+            return;
+        }
         let subject = owning_subject(self.subject_at(x, y, is_touch));
         let center = match subject {
             HitTarget::Node(code) => self.position_of(HitTarget::Node(code)),
@@ -270,16 +296,28 @@ impl DiagramCanvas {
     }
 
     /// Updates the gesture and any dragged node.
-    pub(crate) fn on_move(&self, x: f64, y: f64) -> GestureEvent {
-        let outcome = self.gesture.borrow_mut().on_move(self.to_scene_point(x, y));
-        if let GestureEvent::Move(code, to) = outcome {
-            self.drag(code, to);
+    pub(crate) fn on_move(&self, x: f64, y: f64, is_touch: bool) -> GestureEvent {
+        let (at, mut hotspots) = (self.to_scene_point(x, y), self.hotspot_gesture.borrow_mut());
+        let hovered = hotspots.hovered;
+        if let Some(intent) = hotspots.on_move(at, is_touch) {
+            return GestureEvent::Hotspot(intent);
+        }
+        let outcome = self.gesture.borrow_mut().on_move(at);
+        match outcome {
+            GestureEvent::Move(code, to) => self.drag(code, to),
+            GestureEvent::Nothing if hotspots.hovered != hovered => return GestureEvent::Repaint,
+            _ => {}
         }
         outcome
     }
 
     /// Ends the gesture.
-    pub(crate) fn on_release(&self) -> GestureEvent {
+    pub(crate) fn on_release(&self, x: f64, y: f64, is_touch: bool) -> GestureEvent {
+        if let Some(intent) =
+            self.hotspot_gesture.borrow_mut().on_release(self.to_scene_point(x, y), is_touch)
+        {
+            return GestureEvent::Hotspot(intent);
+        }
         let outcome = self.gesture.borrow_mut().on_release();
         if let GestureEvent::Cut(from, to) = outcome {
             let (width, height) = self.size.get();
@@ -296,9 +334,10 @@ impl DiagramCanvas {
     }
 
     /// Abandons the gesture, for example when the browser starts scrolling.
-    pub(crate) fn on_cancel(&self) {
+    pub(crate) fn on_cancel(&self) -> GestureEvent {
         self.dragged.set(None);
         *self.gesture.borrow_mut() = Gesture::Idle;
+        self.hotspot_gesture.borrow_mut().on_cancel().map_or(GestureEvent::Repaint, GestureEvent::Hotspot)
     }
 
     fn drag(&self, code: u16, to: Point) {
@@ -327,7 +366,7 @@ impl DiagramCanvas {
         self.scene.borrow().as_ref().and_then(|scene| center_of(scene, subject))
     }
 
-    /// Returns a JSON object from each node and message name to its centre in viewport pixels, such as
+    /// Returns a JSON object from the name of each node, message and hotspot to its centre in viewport pixels, such as
     /// `{"n3":[x,y]}`.
     pub(crate) fn targets_json(&self) -> String {
         let (origin, zoom) = (self.origin(), self.zoom());
@@ -345,6 +384,10 @@ impl DiagramCanvas {
             {
                 targets.insert(name, json!([position.x * zoom + origin.x, position.y * zoom + origin.y]));
             }
+        }
+        for placed in &self.hotspot_gesture.borrow().hotspots {
+            let at = placed.bounds.center() * zoom + origin;
+            targets.insert(format!("hotspot:{}", placed.hotspot.label), json!([at.x, at.y]));
         }
         serde_json::Value::Object(targets).to_string()
     }

@@ -1,10 +1,12 @@
-//! The diagram's accessible equivalent for screen readers and keyboards: a button for each node and in-flight
-//! message.
+//! The diagram's accessible equivalent for screen readers and keyboards: a button for each node, in-flight
+//! message and hotspot.
 
 use faultscope_controller::intent::{Intent, Overlay, Selection};
+use faultscope_controller::view::diagram::hotspots::activate;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{InFlightMessage, Node};
@@ -27,7 +29,7 @@ struct ListEntry {
 }
 
 /// Renders the diagram as a list of buttons.
-pub(crate) fn accessible_list(props: &PanelProps) -> Html {
+pub(crate) fn accessible_list(props: &PanelProps, hotspots: &[Hotspot]) -> Html {
     let session = props.handle.read();
     let lang = props.lang;
     let (nodes, omitted_nodes) = node_items(&session, props.selection, lang);
@@ -49,8 +51,19 @@ pub(crate) fn accessible_list(props: &PanelProps) -> Html {
                     <li key="more">{ strings::MORE_MESSAGES.fill(lang, &[("count", &count)]) }</li>
                 }
             </ul>
+            if !hotspots.is_empty() {
+                <p class="label">{ strings::HOTSPOTS.get(lang) }</p>
+                <ul>{ for hotspots.iter().enumerate().map(|(index, hotspot)| hotspot_row(index, hotspot, props)) }</ul>
+            }
         </div>
     }
+}
+
+/// Renders a hotspot's button. It is keyed by position, so that the focus passes to a hotspot that replaces it.
+fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps) -> Html {
+    let intent = activate(hotspot);
+    let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
+    html! { <li key={index}><button type="button" class="hotspot" {onclick}>{ &hotspot.label }</button></li> }
 }
 
 fn row(item: ListEntry, props: &PanelProps) -> Html {

@@ -1,6 +1,6 @@
 //! Pointer event listeners for the diagram.
 //!
-//! The wheel is never captured. Touch scrolls the page unless it starts on a node or draws a partition.
+//! The wheel is never captured. Touch scrolls the page unless it starts on something draggable or draws a partition.
 
 use std::rc::Rc;
 
@@ -75,15 +75,17 @@ fn on_move(
     EventListener::new(element, "pointermove", move |event| {
         let Some(event) = primary_pointer(event) else { return };
         let (x, y) = client_position(event);
-        match canvas.on_move(x, y) {
-            GestureEvent::Nothing if event.buttons() == 0 => {
-                let subject = canvas.subject_at(x, y, is_touch(event));
-                let hovered = selection_of(subject).unwrap_or_default();
-                if canvas.hovered.replace(hovered) != hovered {
-                    set_hover_attribute(&target, hovered);
-                    on_gesture.emit(GestureEvent::Hover(subject));
-                }
+        // Toggling an attribute with a valid name cannot fail.
+        let _ = target.toggle_attribute_with_force("data-hotspot", canvas.hotspot_at(x, y, false).is_some());
+        if event.buttons() == 0 {
+            let subject = canvas.subject_at(x, y, is_touch(event));
+            let hovered = selection_of(subject).unwrap_or_default();
+            if canvas.hovered.replace(hovered) != hovered {
+                set_hover_attribute(&target, hovered);
+                on_gesture.emit(GestureEvent::Hover(subject));
             }
+        }
+        match canvas.on_move(x, y, is_touch(event)) {
             GestureEvent::Nothing => {}
             outcome => on_gesture.emit(outcome),
         }
@@ -104,8 +106,9 @@ fn set_hover_attribute(element: &Element, hovered: Selection) {
 
 fn on_up(element: &Element, canvas: Rc<DiagramCanvas>, on_gesture: Callback<GestureEvent>) -> EventListener {
     EventListener::new(element, "pointerup", move |event| {
-        if primary_pointer(event).is_some() {
-            match canvas.on_release() {
+        if let Some(event) = primary_pointer(event) {
+            let (x, y) = client_position(event);
+            match canvas.on_release(x, y, is_touch(event)) {
                 GestureEvent::Nothing => {}
                 outcome => on_gesture.emit(outcome),
             }
@@ -119,8 +122,7 @@ fn on_cancel(
     on_gesture: Callback<GestureEvent>,
 ) -> EventListener {
     EventListener::new(element, "pointercancel", move |_| {
-        canvas.on_cancel();
-        on_gesture.emit(GestureEvent::LineChanged);
+        on_gesture.emit(canvas.on_cancel());
     })
 }
 
@@ -141,7 +143,7 @@ fn on_context_menu(
     })
 }
 
-/// Prevents scrolling when a touch starts on a node or draws a partition.
+/// Prevents scrolling when a touch starts on something draggable or draws a partition.
 fn on_touch(
     element: &Element,
     canvas: Rc<DiagramCanvas>,
@@ -153,7 +155,9 @@ fn on_touch(
         let Some(touch) = event.touches().get(0).filter(|_| event.touches().length() == 1) else { return };
         let (x, y) = (f64::from(touch.client_x()), f64::from(touch.client_y()));
         let is_on_node = matches!(selection_of(canvas.subject_at(x, y, true)), Some(Selection::Node(_)));
-        if is_on_node || tool() == Some(Tool::Cut) {
+        let is_draggable =
+            canvas.hotspot_at(x, y, true).is_some_and(|hotspot| hotspot.drag_selection.is_some());
+        if is_on_node || is_draggable || tool() == Some(Tool::Cut) {
             event.prevent_default();
         }
     })

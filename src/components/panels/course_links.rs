@@ -23,7 +23,7 @@ pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {
 /// Renders the link to the next lab of the course if `lesson` is the lab's last core lesson.
 pub(super) fn next_lab_link(lab: &Lab, lesson: &str, lang: Lang) -> Option<Html> {
     let last_core = lab.lessons.iter().rfind(|source| source.is_core)?;
-    let next = next_lab(lab.id).filter(|_| last_core.id == lesson && !host::is_embedded())?;
-    let label = strings::COURSE_NEXT.fill(lang, &[("title", next.title.get(lang))]);
+    let (next, title) = next_lab(lab.id).filter(|_| last_core.id == lesson && !host::is_embedded())?;
+    let label = strings::COURSE_NEXT.fill(lang, &[("title", title.get(lang))]);
     Some(lab_link(next, Destination::FirstLesson, "btn primary next-lab", label.into()))
 }

@@ -142,6 +142,8 @@ impl ReplayView {
             reduce_motion: false,
             motion_time_us: player.motion_time_us(),
             hides_answer: false,
+            picture_selection: Vec::new(),
+            exercise_verbs: None,
             masked_nodes: Vec::new(),
             selection: Selection::Nothing,
             highlight: ResolvedHighlight::default(),

@@ -60,5 +60,5 @@ fn lab_card(lab: &'static LabSummary, lang: Lang, theme: ThemeChoice) -> Html {
             <p class="failure-mode"><b>{ strings::BROKEN_BY.get(lang) }</b>{ lab.broken_by.get(lang) }</p>
         </>
     };
-    lab_link(lab, Destination::Opening, "lab-card", content)
+    lab_link(lab.id, Destination::Opening, "lab-card", content)
 }

@@ -1,7 +1,7 @@
 //! The featured runs at the top of the home page. Each plays a real run and links to its lab's first lesson.
 
 use faultscope_controller::intent::ThemeChoice;
-use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun, lab_summary};
+use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
                 <p>{ featured.lead.get(lang) }</p>
             </>
         };
-        Some(lab_link(lab_summary(featured.lab)?, Destination::FirstLesson, "featured-run", content))
+        lab_link(featured.lab, Destination::FirstLesson, "featured-run", content)
     };
-    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().filter_map(link) }</div> }
+    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().map(link) }</div> }
 }

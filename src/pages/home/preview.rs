@@ -231,6 +231,8 @@ impl PreviewPlayer {
             reduce_motion: false,
             motion_time_us: self.frame.borrow().is_some().then(|| self.played_us.get()),
             hides_answer: false,
+            picture_selection: Vec::new(),
+            exercise_verbs: None,
             masked_nodes: Vec::new(),
             selection: Selection::Nothing,
             highlight: ResolvedHighlight::default(),

@@ -39,7 +39,7 @@ fn result_item(hit: &Target<'_>, lang: Lang) -> Option<Html> {
             if hit.kind == Kind::Term { <p>{ localize(hit.definition) }</p> }
         </>
     };
-    Some(html! { <li>{ lab_link(lab, destination(hit), "search-result", content) }</li> })
+    Some(html! { <li>{ lab_link(lab.id, destination(hit), "search-result", content) }</li> })
 }
 
 /// Renders the lessons and terms. The labs are shown as cards.

@@ -1,6 +1,7 @@
 //! The canvases of the main run and the comparison: painting them, and turning gestures into inputs.
 
 use std::cell::Cell;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
@@ -11,6 +12,7 @@ use faultscope_controller::view::diagram::gesture::GestureEvent;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_controller::{Controller, Input, actions};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Theme};
@@ -29,6 +31,7 @@ pub(super) struct Diagram {
 /// The diagrams of the lab page.
 #[derive(Default)]
 pub(super) struct Diagrams {
+    listed_hotspots: RefCell<Vec<Hotspot>>,
     pub(super) main: Diagram,
     pub(super) comparison: Option<Diagram>,
     /// The current tool, shared with the pointer listeners.
@@ -54,6 +57,19 @@ impl Diagrams {
                 diagram.canvas.fit();
             }
         }
+    }
+
+    /// Returns the main diagram's hotspots for the accessible list, and remembers them.
+    pub(super) fn list_hotspots(&self) -> Vec<Hotspot> {
+        let hotspots = self.main.canvas.hotspots();
+        self.listed_hotspots.replace(hotspots.clone());
+        hotspots
+    }
+
+    /// Returns whether painting, which follows rendering, has changed the hotspots since they were listed.
+    pub(super) fn has_unlisted_hotspots(&self) -> bool {
+        let hotspots = self.main.canvas.hotspots();
+        self.listed_hotspots.replace(hotspots.clone()) != hotspots
     }
 
     /// Resizes the canvases to their elements.
@@ -87,8 +103,10 @@ impl Diagrams {
             reduce_motion: listeners::prefers_reduced_motion(),
             motion_time_us: controller.motion_time_us(),
             hides_answer: lesson.is_some_and(LessonProgress::is_question_open),
+            exercise_verbs: lesson.and_then(LessonProgress::exercise_verbs),
             masked_nodes: lesson.map_or_else(Vec::new, LessonProgress::masked_nodes),
             selection: if is_outlined { Selection::Nothing } else { selection.item },
+            picture_selection: selection.in_picture.clone(),
             highlight: match selection.highlight {
                 _ if is_dashboard => ResolvedHighlight::default(),
                 Highlight::Nothing => ResolvedHighlight::highlighted_nodes(&selection.lesson_nodes),
@@ -109,7 +127,7 @@ impl LabPage {
         let Some(Diagram { canvas, .. }) = diagram else { return false };
         let input = match event {
             GestureEvent::Nothing => None,
-            GestureEvent::LineChanged | GestureEvent::Move(..) => {
+            GestureEvent::Repaint | GestureEvent::Move(..) => {
                 self.paint(ctx);
                 None
             }
@@ -123,6 +141,7 @@ impl LabPage {
                 Selection::Message(_) if !is_main => None,
                 target => Some(Input::Tap(target)),
             },
+            GestureEvent::Hotspot(intent) => Some(Input::Intent(intent)),
             GestureEvent::Cut(from, to) => {
                 Some(Input::Cut(actions::partition_along(from, to, &canvas.node_positions())))
             }

@@ -142,7 +142,7 @@ impl LabPage {
                     if let Some(passage) = self.controller.playback().fast_forward(&session) {
                         { fast_forward_badge(passage, lang) }
                     }
-                    { accessible_list(&panel) }
+                    { accessible_list(&panel, &self.diagrams.list_hotspots()) }
                 }
                 if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
             </section>

@@ -130,7 +130,11 @@ fn links(lab: &'static LabSummary, round: &Round, lang: Lang) -> Html {
     let lesson = round.lab.lessons.iter().find(|lesson| lesson.id == round.skill.lesson).map(|lesson| {
         let label = text!(strings::PRACTICE_REVIEW, lesson = lesson.title).get(lang).into();
         let to = Destination::Lesson(lesson.id.to_owned());
-        if host::is_embedded() { external(to.url(lab), label) } else { lab_link(lab, to, "text-btn", label) }
+        if host::is_embedded() {
+            external(to.url(lab.id), label)
+        } else {
+            lab_link(lab.id, to, "text-btn", label)
+        }
     });
     html! {
         <>

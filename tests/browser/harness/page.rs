@@ -298,6 +298,17 @@ impl Page {
         self.input(MOUSE, [mouse_event("mousePressed", (x, y), 1), mouse_event("mouseReleased", (x, y), 0)]);
     }
 
+    /// Clicks the right mouse button at viewport coordinates.
+    pub(crate) fn right_click_at(&mut self, x: f64, y: f64) {
+        self.move_to(x, y);
+        let events = [("mousePressed", 2), ("mouseReleased", 0)].map(|(kind, buttons)| {
+            let mut event = mouse_event(kind, (x, y), buttons);
+            event["button"] = json!("right");
+            event
+        });
+        self.input(MOUSE, events);
+    }
+
     /// Moves the mouse to viewport coordinates.
     pub(crate) fn move_to(&mut self, x: f64, y: f64) {
         self.input(MOUSE, [mouse_event("mouseMoved", (x, y), 0)]);

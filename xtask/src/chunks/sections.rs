@@ -32,10 +32,19 @@ pub(super) fn strip_and_export_table(wasm: &[u8]) -> Result<Vec<u8>> {
     })
 }
 
-/// Returns the position of the code section's content.
-pub(super) fn code_range(wasm: &[u8]) -> Result<Range<usize>> {
+/// Returns the position of the code section's entries, and the function body in each. Fails if a body's size is
+/// padded, because it could then not be restored from the body.
+pub(super) fn function_bodies(wasm: &[u8]) -> Result<(Range<usize>, Vec<&[u8]>)> {
     let code = list_sections(wasm)?.into_iter().find(|(section, _)| *section == CODE_SECTION);
-    Ok(code.context("the WebAssembly module has no code")?.1)
+    let (count, first) = decode_leb128(wasm, code.context("the WebAssembly module has no code")?.1.start)?;
+    let (mut bodies, mut offset) = (Vec::new(), first);
+    for _ in 0..count {
+        let (size, start) = decode_leb128(wasm, offset)?;
+        ensure!(wasm[offset..start] == encode_leb128(size), "the function size at byte {offset} is padded");
+        offset = start + size;
+        bodies.push(wasm.get(start..offset).context(MALFORMED)?);
+    }
+    Ok((first..offset, bodies))
 }
 
 fn rewrite_sections(wasm: &[u8], transform: impl Fn(u8, &[u8]) -> Result<Vec<u8>>) -> Result<Vec<u8>> {

@@ -11,13 +11,15 @@ const GENERIC_DIRS: [&str; 4] = ["crates/sim/src/", "crates/controller/src/", "s
 /// Lab names that are also common programming terms. They are flagged only in module paths (`ring::`,
 /// `use labs::ring;`), whereas other lab names are flagged in any identifier, such as `RaftView` or
 /// `is_paxos`.
-const AMBIGUOUS_NAMES: [&str; 12] = [
+const AMBIGUOUS_NAMES: [&str; 14] = [
     "balance",
+    "clocks",
     "commit",
     "detector",
     "election",
     "failover",
     "incident",
+    "isolation",
     "lock",
     "queue",
     "quorum",

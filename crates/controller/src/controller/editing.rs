@@ -12,7 +12,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::reopen::{self, ReopenedRun};
+use crate::reopen::ReopenedRun;
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::view_mode::ViewMode;
@@ -140,14 +140,13 @@ impl Controller {
         }
     }
 
-    /// Changes a setting of the displayed run and returns to the same time. A slider does this many times a
+    /// Replaces the displayed run by a reopened one and returns to the same time. A slider does this many times a
     /// second, so it adds no history entry.
-    pub(super) fn adjust_setting(&mut self, key: &str, value: &str) {
+    pub(super) fn reopen_at_same_time(&mut self, reopened: Result<ReopenedRun, OpenError>) {
         let now_us = match self.player.playback.target() {
             PlaybackTarget::Time(at_us) => *at_us,
             _ => self.run.read().now_us(),
         };
-        let reopened = reopen::with_setting(&self.run.read(), key, value);
         let Some(mut session) = self.adopt_reopened(reopened) else { return };
         if !session.advance(now_us, MAX_STEPS_PER_FRAME) {
             self.player.playback.set_target(PlaybackTarget::Time(now_us));

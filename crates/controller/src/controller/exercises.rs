@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::run::attempt::{Attempt, AttemptState};
 use faultscope_framework::run::lesson::Exercise;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -89,6 +90,12 @@ impl Controller {
         };
         drop(session);
         self.report_unless(is_allowed)
+    }
+
+    /// Returns whether the open exercise, if any, rules out an interaction. A notice then says so.
+    pub(super) fn refuses_interaction(&mut self, interaction: &Interaction) -> bool {
+        let keeps_past = matches!(interaction, Interaction::Act(_) | Interaction::Select(_));
+        self.report_unless(keeps_past || self.open_exercise().is_none())
     }
 
     /// Returns whether the open exercise, if any, rules out one of the actions. A notice then says so.

@@ -1,13 +1,15 @@
-//! Taps, partition lines and node movements on the diagram. Positions are stored in the URL and can be undone.
+//! Taps, hotspots, partition lines and node movements on the diagram. Positions are stored in the URL and can be undone.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::run::playback::MAX_STEPS_PER_FRAME;
 use faultscope_sim::{Action, NodePosition};
 
 use super::Controller;
 use crate::effect::Effect;
-use crate::intent::{Overlay, Selection};
+use crate::intent::{Intent, Overlay, Selection};
 use crate::view::diagram::geometry::with_drag;
-use crate::{actions, strings};
+use crate::{actions, reopen, strings};
 
 impl Controller {
     pub(super) fn on_tap(&mut self, target: Selection) {
@@ -28,6 +30,32 @@ impl Controller {
             self.layout.overlay = (target != Selection::Nothing).then_some(Overlay::Actions);
         }
         self.selection.select(target, true);
+    }
+
+    pub(super) fn interact(&mut self, interaction: Interaction, keeps_selection: bool) {
+        if !keeps_selection {
+            self.selection.in_picture.clear();
+        }
+        if self.refuses_interaction(&interaction) {
+            return;
+        }
+        match interaction {
+            Interaction::Act(actions) => self.on_intent(Intent::ActAndPlay(actions)),
+            Interaction::Insert(added) => {
+                let actions = self.run.read().actions_with(&added);
+                let now_us = self.run.read().now_us();
+                self.on_intent(Intent::ReplaceActions(actions));
+                // A rewrite stops at the last step, but the cursor may have been beyond it.
+                self.run.edit(|session| session.advance(now_us, MAX_STEPS_PER_FRAME));
+            }
+            Interaction::Set(key, value) => self.on_intent(Intent::AdjustSetting(key, value)),
+            Interaction::Variant(id) => {
+                self.skip_animation();
+                let reopened = reopen::with_variant(&self.run.read(), id);
+                self.reopen_at_same_time(reopened);
+            }
+            Interaction::Select(selection) => self.selection.in_picture = selection,
+        }
     }
 
     pub(super) fn on_cut(&mut self, partition: Option<Action>) {

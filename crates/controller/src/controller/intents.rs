@@ -31,6 +31,8 @@ impl Controller {
                     self.play();
                 }
             },
+            Intent::Play if self.lesson.state.active().is_some() => {}
+            Intent::Play => self.play(),
             Intent::Pause => self.pause(),
             Intent::StepForward => {
                 let has_stepped = self.run.edit(Session::step_forward);
@@ -66,6 +68,15 @@ impl Controller {
 
             Intent::Act(action) => self.apply_actions(&[action]),
             Intent::ActAndPlay(actions) => self.act_and_play(&actions),
+            Intent::Interact { interaction, keeps_selection } => self.interact(interaction, keeps_selection),
+            Intent::PauseAndSelect(selection) => {
+                self.on_intent(Intent::Pause);
+                self.selection.in_picture = selection;
+            }
+            Intent::CancelDrag => {
+                self.selection.in_picture.clear();
+                self.notice = Some(strings::DRAG_MISSED.get(lang).to_owned().into());
+            }
             Intent::ReplaceActions(actions) => self.replace_actions(actions),
             Intent::RandomFaults(faults) => self.inject_random_faults(&faults),
             Intent::Branch(intent) => self.on_branch_intent(&intent),
@@ -90,7 +101,10 @@ impl Controller {
                 let reopened = reopen::with_seed(&self.run.read(), seed);
                 self.reopen(reopened);
             }
-            Intent::AdjustSetting(key, value) => self.adjust_setting(key, &value),
+            Intent::AdjustSetting(key, value) => {
+                let reopened = reopen::with_setting(&self.run.read(), key, &value);
+                self.reopen_at_same_time(reopened);
+            }
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
             Intent::ShowRun(text) => self.show_spec(&text),
             Intent::Compare(versus) => {
@@ -144,6 +158,8 @@ impl Controller {
     /// the intent does.
     fn interrupt_animation(&mut self, intent: &Intent) -> bool {
         match intent {
+            // These lead to other intents, which decide.
+            Intent::Interact { .. } | Intent::PauseAndSelect(_) => false,
             // These do not affect the run.
             Intent::PanelLoaded
             | Intent::Notify(_)

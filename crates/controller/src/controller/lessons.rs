@@ -266,6 +266,7 @@ impl Controller {
     /// Outlines the step's nodes and selects the first without opening its popover.
     pub(super) fn highlight_step_nodes(&mut self) {
         let selection = &mut self.selection;
+        selection.in_picture.clear();
         if !selection.shows_popover {
             selection.item = Selection::Nothing;
         }

@@ -1,7 +1,5 @@
 //! The destinations of links to labs and lessons.
 
-use faultscope_labs::LabSummary;
-
 use crate::url;
 
 /// The part of a lab that a link opens.
@@ -17,33 +15,33 @@ pub enum Destination {
 
 impl Destination {
     /// Returns the id of the lesson to open, if any. The first lesson is unknown until the lab has loaded.
-    pub fn lesson(&self, lab: &LabSummary) -> Option<&str> {
+    pub fn lesson(&self, lab: &str) -> Option<&str> {
         match self {
             Self::Opening => None,
-            Self::FirstLesson => faultscope_labs::lab(lab.id)?.lessons.first().map(|lesson| lesson.id),
+            Self::FirstLesson => faultscope_labs::lab(lab)?.lessons.first().map(|lesson| lesson.id),
             Self::Lesson(id) => Some(id),
         }
     }
 
     /// Returns the relative URL of this destination in a lab.
-    pub fn url(&self, lab: &LabSummary) -> String {
-        self.lesson(lab).map(|id| format!("?lesson={id}")).unwrap_or_default() + &url::fragment(lab.id)
+    pub fn url(&self, lab: &str) -> String {
+        self.lesson(lab).map(|id| format!("?lesson={id}")).unwrap_or_default() + &url::fragment(lab)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use faultscope_labs::{LAB_SUMMARIES, LABS};
+    use faultscope_labs::LABS;
 
     use super::*;
 
     #[test]
     fn links_lead_to_opening_scenario_or_lesson() {
-        for (lab, summary) in LABS.iter().zip(LAB_SUMMARIES) {
+        for lab in LABS {
             let opening = format!("#{}", lab.id);
-            assert_eq!(Destination::Opening.url(summary), opening);
+            assert_eq!(Destination::Opening.url(lab.id), opening);
             assert_eq!(
-                Destination::FirstLesson.url(summary),
+                Destination::FirstLesson.url(lab.id),
                 format!("?lesson={}{opening}", lab.lessons[0].id)
             );
         }

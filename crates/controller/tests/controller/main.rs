@@ -7,6 +7,7 @@ mod effects;
 mod exercise_feedback;
 mod exercises;
 mod failure_steps;
+mod hotspots;
 mod lesson_end;
 mod lessons;
 mod motion;

@@ -184,8 +184,14 @@ pub struct RenderOptions {
     pub selected: Option<NodeId>,
     /// The id of the selected message.
     pub selected_message: Option<u64>,
+    /// What is selected within the lab's own picture, in numbers that its view defines.
+    pub selection: Vec<u32>,
+    /// The centre of the hotspot under the pointer, in CSS pixels.
+    pub hovered: Option<Point>,
     /// Whether a question is open. Counts beside nodes are then hidden, as they could reveal the answer.
     pub is_question_open: bool,
+    /// The verbs that the open exercise has a budget for, such as `crash`. `None` outside an exercise.
+    pub exercise_verbs: Option<Vec<String>>,
     /// Nodes whose labels are hidden because they would reveal the answer.
     pub masked_nodes: Vec<NodeId>,
     /// Whether to show only what an operator can observe, for an on-call exercise. The lab then draws no nodes,

@@ -101,6 +101,7 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
             fifo: settings.read(engine::FIFO),
         },
         disk: DiskConfig { force_us: disk_low..disk_high, lazy_us: cluster.writeback_delay_us },
+        has_durable_notes: cluster.has_durable_notes,
         manual,
         properties: properties(variant, settings),
         symmetry: variant.symmetry(settings),

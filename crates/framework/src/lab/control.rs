@@ -5,9 +5,10 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, Status, World};
 
 use crate::lab::i18n::LocalizedText;
+use crate::lab::interaction::Interaction;
 use crate::strings;
 
-/// A button, slider or text field beside a lab's diagram.
+/// A button, slider, switch or text field beside a lab's diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Control {
     /// The label, such as "Crash the leader".
@@ -30,6 +31,19 @@ pub enum ControlKind {
     },
     /// Sets the text setting with this key.
     TextField(&'static str),
+    /// Chooses one of a few variants or values of a setting.
+    Switch(Vec<SwitchOption>),
+}
+
+/// One option of a switch.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SwitchOption {
+    /// The label, of one or two words.
+    pub label: LocalizedText,
+    /// The effect of choosing the option, usually [`Interaction::Variant`] or [`Interaction::Set`].
+    pub interaction: Interaction,
+    /// Whether the run uses the option.
+    pub is_selected: bool,
 }
 
 impl Control {
@@ -41,6 +55,15 @@ impl Control {
     /// Creates a slider for a numeric setting.
     pub fn slider(label: LocalizedText, key: &'static str, stops: impl IntoIterator<Item = u64>) -> Self {
         Self { label, kind: ControlKind::Slider { key, stops: stops.into_iter().collect() } }
+    }
+
+    /// Creates a switch from each option's label, its effect, and whether it is selected.
+    pub fn switch(
+        label: LocalizedText,
+        options: impl IntoIterator<Item = (LocalizedText, Interaction, bool)>,
+    ) -> Self {
+        let option = |(label, interaction, is_selected)| SwitchOption { label, interaction, is_selected };
+        Self { label, kind: ControlKind::Switch(options.into_iter().map(option).collect()) }
     }
 
     /// Creates a button that sends a command, written as in a link without its node: `transfer.10.n2.n3`. It is
@@ -78,10 +101,14 @@ impl Control {
         Self::button(strings::CONTROL_HEAL, network.into_iter().chain(nodes))
     }
 
-    /// Returns the key of the setting that a slider or text field changes.
-    pub const fn setting_key(&self) -> Option<&'static str> {
+    /// Returns the key of the setting that a slider, switch or text field changes.
+    pub fn setting_key(&self) -> Option<&'static str> {
         match self.kind {
             ControlKind::Slider { key, .. } | ControlKind::TextField(key) => Some(key),
+            ControlKind::Switch(ref options) => match options.first()?.interaction {
+                Interaction::Set(key, _) => Some(key),
+                _ => None,
+            },
             ControlKind::Button(_) => None,
         }
     }

@@ -15,6 +15,7 @@ mod chart;
 mod chip;
 mod cluster;
 mod gauge;
+mod hotspot;
 pub mod layout;
 mod node;
 mod stream;
@@ -42,6 +43,7 @@ pub use self::tint::Tint;
 pub use self::track::TimeAxis;
 use crate::lab::appearance::{NodeAppearance, RenderOptions};
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::interaction::PlacedHotspot;
 use crate::lab::schema::Settings;
 
 /// The smallest width and height that a lab must lay out.
@@ -117,8 +119,12 @@ pub struct Diagram<'a> {
     /// The nodes drawn so far. The renderer sorts them by id when the lab has finished.
     pub(crate) placements: Vec<NodePlacement>,
     pub(crate) links: Vec<(NodeId, NodeId, Style)>,
-    /// The paths that the lab has chosen, each from the lower id to the higher.
+    /// The paths that the lab has chosen, by sender and receiver. The points run from the lower id to the higher.
     pub(crate) routes: Vec<((NodeId, NodeId), [Point; 4])>,
+    /// The straight paths that the lab has chosen for single messages, by message id.
+    pub(crate) message_paths: Vec<(u64, [Point; 2])>,
+    pub(crate) hotspots: Vec<PlacedHotspot>,
+    pub(crate) holds_messages_on_tap: bool,
     /// The senders and receivers of requests that get no response.
     pub(crate) unanswered: Vec<(NodeId, NodeId)>,
     /// The areas covered by text and chips, which labels and messages avoid, with the node that owns each.
@@ -138,6 +144,9 @@ impl<'a> Diagram<'a> {
             placements: Vec::new(),
             links: Vec::new(),
             routes: Vec::new(),
+            message_paths: Vec::new(),
+            hotspots: Vec::new(),
+            holds_messages_on_tap: false,
             unanswered: Vec::new(),
             occupied: Vec::new(),
             panels: Vec::new(),
@@ -220,6 +229,12 @@ impl<'a> Diagram<'a> {
     /// Joins two nodes by a line with the given stroke, such as a wide one for a stream of requests.
     pub fn styled_link(&mut self, from: NodeId, to: NodeId, style: Style) {
         self.links.push((from, to, style));
+    }
+
+    /// Makes the message with this id travel in a straight line, as between two timelines, instead of between its
+    /// nodes. This also applies while it is shown as lost.
+    pub fn message_path(&mut self, message: u64, from: Point, to: Point) {
+        self.message_paths.push((message, [from, to]));
     }
 
     /// Sets `rect` aside for a node's caption and data, so that partitions are drawn around it. It must not depend on

@@ -10,6 +10,7 @@ pub mod diagram;
 pub mod experiment;
 pub mod i18n;
 pub mod impact;
+pub mod interaction;
 pub mod linearizability;
 pub mod metric;
 pub mod model;
@@ -50,23 +51,21 @@ use crate::lab::metric::{MetricSpec, ModelScope, SourcedClaim};
 use crate::lab::schema::{CommandSchema, Setting, Settings};
 use crate::strings;
 
-/// A group of related labs. Families are declared in home page order.
+/// A group of related labs. Families are declared in home page order, and each fills one row of three cards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LabFamily {
     /// Consensus.
     Consensus,
-    /// Coordination and mutual exclusion.
+    /// Leader election, mutual exclusion and failure detection.
     Coordination,
     /// Atomic commit and transactions.
     Transactions,
-    /// Data placement.
+    /// The division of data and work among servers.
     Placement,
     /// Replication.
     Replication,
-    /// Failure detection.
-    FailureDetection,
-    /// Fault-tolerant computation.
-    Computation,
+    /// Time, and the order and delivery of messages.
+    Ordering,
     /// Recovery after failures.
     Recovery,
 }
@@ -80,8 +79,7 @@ impl LabFamily {
             Self::Transactions => (strings::FAMILY_COMMIT, strings::FAMILY_COMMIT_QUESTION),
             Self::Placement => (strings::FAMILY_PLACE, strings::FAMILY_PLACE_QUESTION),
             Self::Replication => (strings::FAMILY_REPLICATE, strings::FAMILY_REPLICATE_QUESTION),
-            Self::FailureDetection => (strings::FAMILY_DETECT, strings::FAMILY_DETECT_QUESTION),
-            Self::Computation => (strings::FAMILY_COMPUTE, strings::FAMILY_COMPUTE_QUESTION),
+            Self::Ordering => (strings::FAMILY_ORDER, strings::FAMILY_ORDER_QUESTION),
             Self::Recovery => (strings::FAMILY_RECOVER, strings::FAMILY_RECOVER_QUESTION),
         }
     }
@@ -489,6 +487,8 @@ pub struct ClusterSpec<F: ?Sized = dyn Factory> {
     pub factory: Arc<F>,
     /// The delay before an unforced write becomes durable, in microseconds.
     pub writeback_delay_us: u64,
+    /// See [`faultscope_sim::SimConfig::has_durable_notes`].
+    pub has_durable_notes: bool,
 }
 
 impl<P: Protocol> ClusterSpec<TypedFactory<P>> {
@@ -506,7 +506,13 @@ impl<P: Protocol> ClusterSpec<TypedFactory<P>> {
             role: 0,
             zone: 0,
         }));
-        Self { nodes: node_configs, max_servers, factory: Arc::new(factory), writeback_delay_us: 50_000 }
+        Self {
+            nodes: node_configs,
+            max_servers,
+            factory: Arc::new(factory),
+            writeback_delay_us: 50_000,
+            has_durable_notes: false,
+        }
     }
 }
 

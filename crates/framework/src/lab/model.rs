@@ -204,9 +204,9 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> ClusterSpec {
-        let ClusterSpec { nodes, max_servers, factory, writeback_delay_us } =
+        let ClusterSpec { nodes, max_servers, factory, writeback_delay_us, has_durable_notes } =
             self.model.cluster_spec(settings);
-        ClusterSpec { nodes, max_servers, factory, writeback_delay_us }
+        ClusterSpec { nodes, max_servers, factory, writeback_delay_us, has_durable_notes }
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -22,6 +22,7 @@ pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
 use self::route::Route;
 use crate::lab::appearance::{RenderOptions, ScreenClass};
 use crate::lab::diagram::{Diagram, DiagramInputs, MAX_SIZE, MIN_DASHBOARD_SIZE, MIN_SIZE};
+use crate::lab::interaction::PlacedHotspot;
 use crate::lab::schema::Settings;
 use crate::lab::{Lab, Variant};
 use crate::run::focus::Focus;
@@ -69,11 +70,29 @@ pub fn render(session: &Session, options: &RenderOptions) -> Scene {
 }
 
 /// Renders the diagram of `frame`, reusing the allocations of `scene`.
-pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) -> Scene {
+pub fn render_into(scene: Scene, frame: Frame<'_>, options: &RenderOptions) -> Scene {
+    render_with_hotspots(scene, frame, options).0
+}
+
+/// Returns the interactive parts of the diagram at the session's cursor.
+pub fn hotspots(session: &Session, options: &RenderOptions) -> Vec<PlacedHotspot> {
+    render_with_hotspots(Scene::default(), session.into(), options).1
+}
+
+/// Renders like [`render_into`], and also returns the interactive parts.
+pub fn render_with_hotspots(
+    mut scene: Scene,
+    frame: Frame<'_>,
+    options: &RenderOptions,
+) -> (Scene, Vec<PlacedHotspot>) {
     let Frame { lab, variant, settings, state, custom_names, focus } = frame;
     let (world, lang, zoom) = (&state.world, options.lang, zoom(options));
-    let layout =
-        RenderOptions { width: options.width / zoom, height: options.height / zoom, ..options.clone() };
+    let layout = RenderOptions {
+        width: options.width / zoom,
+        height: options.height / zoom,
+        hovered: options.hovered.map(|at| at * (1.0 / zoom)),
+        ..options.clone()
+    };
     scene.clear();
     (scene.width, scene.height) = (layout.width, layout.height);
     scene.label = format!("{}, {}", lab.title.get(lang), variant.info().id);
@@ -98,14 +117,17 @@ pub fn render_into(mut scene: Scene, frame: Frame<'_>, options: &RenderOptions) 
         messages::draw(&mut diagram, variant, focus, world, &barriers);
         draw_selection(&mut diagram);
     }
-    let mut scene = diagram.scene;
+    let Diagram { mut scene, mut hotspots, .. } = diagram;
     hide_masked_data(&mut scene, &options.masked_nodes);
     scene.remove_overlapping_texts();
     if zoom != 1.0 {
         scene.marks_mut().for_each(|mark| mark.transform(zoom, Point::default()));
         (scene.width, scene.height) = (options.width, options.height);
+        for PlacedHotspot { bounds, .. } in &mut hotspots {
+            *bounds = Rect::from_center(bounds.center() * zoom, bounds.width * zoom, bounds.height * zoom);
+        }
     }
-    scene
+    (scene, hotspots)
 }
 
 /// Highlights a node or message of a rendered diagram with an outline. Does nothing if it is not drawn.

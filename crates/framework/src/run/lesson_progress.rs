@@ -262,6 +262,12 @@ impl LessonProgress {
         if self.is_question_open() { self.player.masked_nodes() } else { Vec::new() }
     }
 
+    /// Returns the verbs that the open exercise has a budget for, or `None` if no exercise is open.
+    pub fn exercise_verbs(&self) -> Option<Vec<String>> {
+        let goal = self.player.goal().filter(|_| self.has_open_goal())?;
+        Some(goal.allowed.iter().filter(|(_, count)| *count > 0).map(|(verb, _)| verb.clone()).collect())
+    }
+
     /// Selects an answer by index and reveals whether it is correct.
     pub fn choose(&mut self, choice: usize) {
         self.choice = Some(choice);

@@ -1,11 +1,15 @@
-//! Tests of each lab's direct controls, core lessons and lesson ids.
+//! Tests of each lab's direct controls, hotspots, core lessons and lesson ids.
 
 use std::mem::discriminant;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
+use faultscope_framework::render::diagram::hotspots;
 use faultscope_framework::run::session::Session;
+use faultscope_scene::Rect;
 use faultscope_sim::Action;
 
 use super::harness::{Check, once, per_lab};
@@ -13,6 +17,7 @@ use super::{trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(controls_apply_and_go_into_the_link),
+    per_lab!(hotspots_are_in_view_and_apply),
     per_lab!(core_path_is_short),
     once!(old_lesson_ids_resolve),
 ];
@@ -62,18 +67,64 @@ fn check_control(session: &Session, control: &Control) -> bool {
         ControlKind::Slider { key, stops } => {
             assert!(stops.len() > 1 && stops.is_sorted(), "{control:?}");
             for stop in stops {
-                let mut spec = session.spec_without_cursor();
-                spec.actions.clear();
-                spec.settings.retain(|(other, _)| other != key);
-                spec.settings.push(((*key).to_owned(), stop.to_string()));
-                let opened =
-                    Session::at_start(session.lab(), &spec).unwrap_or_else(|error| panic!("{spec}: {error}"));
-                assert!(opened.settings().get(key).is_some(), "{control:?}");
+                check_interaction(session, &Interaction::Set(key, stop.to_string()));
             }
         }
         ControlKind::TextField(key) => assert!(session.settings().get(key).is_some(), "{control:?}"),
+        ControlKind::Switch(options) => {
+            assert!(options.iter().filter(|option| option.is_selected).count() <= 1, "{control:?}");
+            options.iter().for_each(|option| check_interaction(session, &option.interaction));
+        }
     }
     true
+}
+
+fn check_interaction(session: &Session, interaction: &Interaction) {
+    let result = match interaction {
+        Interaction::Act(actions) => session.fork().apply_actions(actions),
+        Interaction::Insert(actions) => session.fork().rewrite(session.actions_with(actions)),
+        Interaction::Set(key, value) => {
+            let mut spec = session.spec_without_cursor();
+            spec.actions.clear();
+            spec.settings.retain(|(other, _)| other != key);
+            spec.settings.push(((*key).to_owned(), value.clone()));
+            Session::at_start(session.lab(), &spec)
+                .map(|opened| assert!(opened.settings().get(key).is_some()))
+        }
+        Interaction::Variant(id) => faultscope_labs::open(&format!("{}:{id}", session.lab().id)).map(drop),
+        Interaction::Select(_) => Ok(()),
+    };
+    result.unwrap_or_else(|error| panic!("{}: {interaction:?}: {error}", session.spec()));
+}
+
+fn hotspots_are_in_view_and_apply(lab: &'static Lab) {
+    let specs = variants(lab).map(|variant| format!("{}:{}", lab.id, variant.info().id));
+    for spec in specs.chain([lab.opening.to_owned()]) {
+        let mut session = faultscope_labs::open(&spec).expect("the run should open");
+        session.advance(1_000_000, 1_000);
+        for (width, height) in [(870.0, 570.0), (390.0, 480.0)] {
+            let (class, now_us) = (ScreenClass::from_size(width, height), session.now_us());
+            let options = RenderOptions { width, height, class, now_us, ..RenderOptions::default() };
+            let found = check_hotspots(&session, &options);
+            // Drop targets exist only during a drag, and a selection may outlive what it refers to.
+            let dragged = found.into_iter().find_map(|placed| placed.hotspot.drag_selection);
+            for selection in dragged.into_iter().chain([vec![u32::MAX; 3]]) {
+                check_hotspots(&session, &RenderOptions { selection, ..options.clone() });
+            }
+        }
+    }
+}
+
+fn check_hotspots(session: &Session, options: &RenderOptions) -> Vec<PlacedHotspot> {
+    let (found, spec) = (hotspots(session, options), session.spec());
+    let view = Rect::new(0.0, 0.0, options.width, options.height).inflated(0.5);
+    for (index, PlacedHotspot { bounds, hotspot, .. }) in found.iter().enumerate() {
+        assert!(bounds.area() > 0.0 && view.contains_rect(*bounds), "{spec}: {hotspot:?} is out of view");
+        let is_unique = found[..index].iter().all(|other| other.hotspot.label != hotspot.label);
+        assert!(is_unique && !hotspot.label.is_empty(), "{spec}: {hotspot:?} needs a unique label");
+        check_interaction(session, &hotspot.interaction);
+    }
+    found
 }
 
 fn core_path_is_short(lab: &'static Lab) {

@@ -12,7 +12,7 @@ use proptest::sample::{Index, select};
 use proptest::{prop_oneof, proptest};
 
 use super::harness::{Check, once, per_lab};
-use super::{reference_lab, trial, variants, variants_before};
+use super::{reference_lab, second_node, trial, variants, variants_before};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(mutated_inputs_neither_panic_nor_stall),
@@ -176,7 +176,7 @@ fn expensive_specs_open_incrementally(lab: &'static Lab) {
         .flat_map(|variant| {
             let head = format!("{}:{};r1;s4", lab.id, variant.info().id);
             let cuts = ";@1cut.n1;@2heal".repeat(4_999);
-            let duplicates = ";@1duplicate.n1-n2.1".repeat(9_000);
+            let duplicates = format!(";@1duplicate.n1-{}.1", second_node(variant)).repeat(9_000);
             [
                 format!("{head};latency_us=0-0;duplicate_ppm=1000000;t2000000"),
                 format!("{head};latency_us=0-0;@0duplication.1000000;@864000000000heal"),

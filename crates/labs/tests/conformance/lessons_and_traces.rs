@@ -43,14 +43,15 @@ const UNTIL_US: u64 = 3_000_000;
 fn authors_names_appear_in_text_and_diagram(lab: &'static Lab) {
     let mut missing = Vec::new();
     for (source, built_in) in lessons(lab).filter(|(source, _)| source.is_core) {
-        let parse = |name: &str| {
-            let text =
-                format!("run {}\n{name}\nstep\n  until time >= 50ms\n  text: See {{n2}}.", built_in.run);
-            Lesson::parse(&text).expect("the lesson should parse")
+        let name = |node: &str| {
+            let step = format!("step\n  until time >= 50ms\n  text: See {{{node}}}.");
+            let text = format!("run {}\nname {node} Oslo\n{step}", built_in.run);
+            Player::new(lab, &Lesson::parse(&text).expect("the lesson should parse"))
         };
-        let error = Player::new(lab, &parse("name n999 Nobody")).err().expect("n999 should not exist");
+        let error = name("n999").err().expect("n999 should not exist");
         assert_eq!(error.line, 2);
-        let (mut session, mut player) = Player::new(lab, &parse("name n2 Oslo")).expect("n2 should exist");
+        // In a run with one server, the second node is a client.
+        let (mut session, mut player) = name("n2").or_else(|_| name("c1")).expect("n2 or c1 should exist");
         player.next(&mut session).expect("the step should play");
         assert_eq!(player.narration(Lang::En), "See Oslo.");
         for (width, height) in [(700.0, 380.0), (760.0, 520.0)] {

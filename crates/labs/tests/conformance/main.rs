@@ -37,6 +37,7 @@ mod translations;
 
 use std::process::ExitCode;
 
+use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
@@ -108,6 +109,13 @@ fn trial(lab: &'static Lab, variant: &'static dyn Variant, seed: u64, until_us: 
 /// Returns `lab:variant`, for use in messages.
 fn qualified_name(lab: &Lab, variant: &dyn Variant) -> String {
     format!("{}:{}", lab.id, variant.info().id)
+}
+
+/// Returns the second server or, if the variant has only one, the first client.
+fn second_node(variant: &dyn Variant) -> NodeId {
+    let cluster = variant.cluster_spec(&Settings::defaults(&variant.settings()));
+    let server = NodeId::server(2);
+    if cluster.nodes.iter().any(|node| node.id == server) { server } else { NodeId::client(1) }
 }
 
 /// Returns whether a variant's clients generate a workload.

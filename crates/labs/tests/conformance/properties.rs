@@ -180,11 +180,17 @@ fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;
         }
-        let fault_free = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, duration_s * 1_000_000) };
+        // Clients without a workload make a request only when told to.
+        let command = variant.commands().iter().find(|command| command.target.is_client());
+        let faults = command.filter(|_| !has_workload(variant)).map_or(FaultPlan::None, |command| {
+            let spec = format!("{};r1;s1;@1000do.c1.{}", qualified_name(lab, variant), command.name);
+            FaultPlan::Scheduled(faultscope_labs::open(&spec).expect("the run should open").spec().actions)
+        });
+        let fault_free = Trial { faults, ..trial(lab, variant, 1, duration_s * 1_000_000) };
         let result = fault_free.evaluate();
         let name = qualified_name(lab, variant);
         let [ok, fail, info] = result.replies;
-        // A lab without a workload has no requests; the premise counts below show that it was exercised.
+        // A lab without a workload has few requests; the premise counts below show that it was exercised.
         let is_idle = !has_workload(variant);
         assert!(
             is_idle || (ok > 0 && ok + fail >= 1_000 * duration_s / 60),

@@ -12,7 +12,7 @@ use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, per_lab};
-use super::{qualified_name, variants};
+use super::{qualified_name, second_node, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(nodes_and_partitions_stay_in_place),
@@ -38,8 +38,9 @@ fn for_each_frame(lab: &'static Lab, (width, height): (f64, f64), check: &mut dy
                 .unwrap_or_else(|error| panic!("{spec}: {error:?}"))
         };
         let has_client = open(base.clone()).run().config().nodes.iter().any(|node| node.id.is_client());
+        let faults = FAULTS.replace("n2", &second_node(variant).to_string());
         let mut session =
-            open(format!("{base};{}", FAULTS.replace("_c1", if has_client { "_c1" } else { "" })));
+            open(format!("{base};{}", faults.replace("_c1", if has_client { "_c1" } else { "" })));
         for now_us in (1_000..UNTIL_US).step_by(by_tier(43_000, 23_000, 3_000)) {
             session.advance(now_us, 100_000);
             let options = RenderOptions { width, height, now_us, ..RenderOptions::default() };

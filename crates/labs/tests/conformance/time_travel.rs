@@ -10,7 +10,7 @@ use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
-use super::{reference_lab, trial, variants, variants_before};
+use super::{reference_lab, second_node, trial, variants, variants_before};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
@@ -327,6 +327,7 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
 fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
     for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
+        let nodes = [NodeId::server(1), second_node(variant)];
         for round in 0..by_tier(1, 3, 30_u64) {
             let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
@@ -335,8 +336,7 @@ fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
             for act in 0..draw("acts", 6) {
                 let step = KeyedRandom::new(seed, "step", 0, u64::from(act)).below(session.len() as u32 + 1);
                 session.seek_step(u64::from(step));
-                let node =
-                    NodeId::server(1 + KeyedRandom::new(seed, "node", 0, u64::from(act)).below(2) as u16);
+                let node = nodes[KeyedRandom::new(seed, "node", 0, u64::from(act)).below(2) as usize];
                 let actions = [
                     Action::Crash { node, keep: act },
                     Action::Restart(node),
@@ -395,8 +395,8 @@ fn five_actions_make_a_short_link(lab: &'static Lab) {
         let actions = [
             crash(1),
             Action::Restart(NodeId::server(1)),
-            Action::Pause(NodeId::server(2)),
-            Action::Resume(NodeId::server(2)),
+            Action::Pause(second_node(session.variant())),
+            Action::Resume(second_node(session.variant())),
             Action::Heal,
         ];
         for (index, action) in actions.into_iter().enumerate() {

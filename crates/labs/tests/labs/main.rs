@@ -5,12 +5,17 @@
 //! are in `tests/conformance`.
 
 mod balance;
+mod broadcast;
+mod byzantine;
+mod clocks;
 mod commit;
 mod coordination;
+mod crdt;
 mod detector;
 mod election;
 mod failover;
 mod incident;
+mod isolation;
 mod lock;
 mod mapreduce;
 mod overlays;

@@ -3,12 +3,16 @@
 //! They form one integration test because unit tests would compile the library a second time.
 
 mod balance;
+mod broadcast;
+mod byzantine;
 mod commit;
 mod coordination;
+mod crdt;
 mod detector;
 mod election;
 mod failover;
 mod incident;
+mod isolation;
 mod lock;
 mod mapreduce;
 mod paxos;

@@ -167,9 +167,9 @@ fn draw_strip(scene: &mut Scene) {
 fn legend_matches_golden() {
     let mut scene = Scene::new(400.0, 180.0, "图例 <\"&'> 与转义");
     for (index, icon) in Icon::ALL.into_iter().enumerate() {
-        let at = Point::new(20.0 + 24.0 * index as f64, 30.0);
+        let at = Point::new(20.0 + 20.0 * index as f64, 30.0);
         let style = Style::stroke(ColorToken::Ink, 1.4).with_fill(ColorToken::Sheet);
-        scene.pen(Layer::Nodes, HitTarget::None).glyph(icon, at, 24.0, style);
+        scene.pen(Layer::Nodes, HitTarget::None).glyph(icon, at, 20.0, style);
     }
     for number in 1..=8_u8 {
         let x = 30.0 + 45.0 * f64::from(number - 1);

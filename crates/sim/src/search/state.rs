@@ -54,7 +54,10 @@ impl HashedProperty {
             return false;
         }
         self.hash = property_hash(&self.property);
-        let is_same = self.hash == before.hash && self.property.status == before.property.status;
+        // A monitor without state keeps its hash when its premise first holds, which must not be forgotten.
+        let is_same = self.hash == before.hash
+            && self.property.status == before.property.status
+            && (self.property.premise_count > 0) == (before.property.premise_count > 0);
         if is_same {
             self.property = before.property.clone();
         }

@@ -8,7 +8,9 @@ use crate::action::{Action, NodeAction};
 use crate::network::{
     DeliveryOutcome, InFlightMessage, LinkConfig, LinkSelector, MessageId, NetworkPartition,
 };
-use crate::node::{ArmedTimer, ClockSkew, DiskConfig, EffectList, Node, PendingWrite, QueuedInput, Status};
+use crate::node::{
+    ArmedTimer, ClockSkew, DiskConfig, EffectList, HeldOutput, Node, PendingWrite, QueuedInput, Status,
+};
 use crate::type_erasure::NodeSpec;
 
 /// A fault that is currently in effect.
@@ -219,6 +221,7 @@ impl World {
     }
 
     fn crash(&mut self, id: NodeId, keep: u32, step: &mut Step) {
+        let has_durable_notes = self.config.has_durable_notes;
         let (now_us, is_manual) = (self.now_us, self.is_manual());
         let Some(node) = self.node_mut(id).filter(|node| matches!(node.status, Status::Up | Status::Paused))
         else {
@@ -234,6 +237,10 @@ impl World {
         if let Some(last) = node.writes.pop_back() {
             node.durable = Some(last.stable);
             step.changes_disk = true;
+            step.notes.extend(node.outbox.drain(..).filter_map(|(barrier, output)| match output {
+                HeldOutput::Note(note) if has_durable_notes && barrier <= last.id => Some(note),
+                _ => None,
+            }));
         }
         drop(lost);
         node.writes.clear();

@@ -78,6 +78,7 @@ pub fn config() -> SimConfig {
             fifo: false,
         },
         disk: DiskConfig { force_us: 1_000..3_000, lazy_us: 50_000 },
+        has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
         symmetry: Vec::new(),

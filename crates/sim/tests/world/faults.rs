@@ -160,6 +160,8 @@ fn message_actions_change_delivery() {
     assert_eq!(arrivals(&[(soon, format!("deliver.{name}"))]), [soon]);
     assert_eq!(arrivals(&[(soon, format!("drop.{name}"))]), [] as [u64; 0]);
     assert_eq!(arrivals(&[(soon, format!("duplicate.{name}"))]).len(), 2);
+    let overdue = [(soon, "hold"), (200_000, "release"), (200_000, "duplicate")];
+    assert_eq!(arrivals(&overdue.map(|(at_us, verb)| (at_us, format!("{verb}.{name}")))), [200_000; 2]);
 }
 
 #[test]

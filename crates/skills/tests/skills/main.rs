@@ -1,12 +1,17 @@
 //! Compares every skill with an oracle that sees only what the student sees.
 
 mod balance;
+mod broadcast;
+mod byzantine;
+mod clocks;
 mod commit;
+mod crdt;
 mod detector;
 mod election;
 mod failover;
 mod harness;
 mod incident;
+mod isolation;
 mod lock;
 mod mapreduce;
 mod paxos;

@@ -2,10 +2,10 @@
 
 use faultscope_scene::{HitTarget, Point};
 
-use crate::intent::Tool;
+use crate::intent::{Intent, Tool};
 
 /// The distance after which a press becomes a drag.
-const DRAG_THRESHOLD_PX: f64 = 6.0;
+pub(super) const DRAG_THRESHOLD_PX: f64 = 6.0;
 /// The minimum length of a partition line. Shorter ones are treated as accidental.
 const MIN_LINE_LENGTH_PX: f64 = 40.0;
 
@@ -45,12 +45,12 @@ pub enum Gesture {
 }
 
 /// The result of a pointer event.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum GestureEvent {
     /// Nothing changed.
     Nothing,
-    /// The partition line changed or disappeared.
-    LineChanged,
+    /// The partition line or the hovered hotspot changed.
+    Repaint,
     /// The node with this code was dragged to a position.
     Move(u16, Point),
     /// A node drag ended.
@@ -61,6 +61,8 @@ pub enum GestureEvent {
     Hover(HitTarget),
     /// A partition line was completed.
     Cut(Point, Point),
+    /// A hotspot was tapped or dragged.
+    Hotspot(Intent),
 }
 
 impl Gesture {
@@ -89,7 +91,7 @@ impl Gesture {
         }
         match *self {
             Self::Drag { node, grab_offset } => GestureEvent::Move(node, at - grab_offset),
-            Self::Line { .. } => GestureEvent::LineChanged,
+            Self::Line { .. } => GestureEvent::Repaint,
             _ => GestureEvent::Nothing,
         }
     }
@@ -99,7 +101,7 @@ impl Gesture {
         match std::mem::take(self) {
             Self::Press { subject, .. } => GestureEvent::Tap(subject),
             Self::Line { from, to } if from.distance(to) >= MIN_LINE_LENGTH_PX => GestureEvent::Cut(from, to),
-            Self::Line { .. } => GestureEvent::LineChanged,
+            Self::Line { .. } => GestureEvent::Repaint,
             Self::Drag { .. } => GestureEvent::Dropped,
             Self::Idle | Self::Abandoned => GestureEvent::Nothing,
         }
@@ -145,7 +147,7 @@ mod tests {
     fn cut_tool_draws_line_from_any_subject() {
         for subject in [NODE, HitTarget::None, HitTarget::Link(1, 2)] {
             let mut gesture = Gesture::press(at(10.0, 10.0), subject, Some(at(12.0, 12.0)), Some(Tool::Cut));
-            assert_eq!(gesture.on_move(at(10.0, 40.0)), GestureEvent::LineChanged);
+            assert_eq!(gesture.on_move(at(10.0, 40.0)), GestureEvent::Repaint);
             assert_eq!(gesture.line(), Some((at(10.0, 10.0), at(10.0, 40.0))));
             gesture.on_move(at(10.0, 90.0));
             assert_eq!(gesture.on_release(), GestureEvent::Cut(at(10.0, 10.0), at(10.0, 90.0)));
@@ -157,7 +159,7 @@ mod tests {
     fn short_line_is_discarded() {
         let mut gesture = Gesture::press(at(10.0, 10.0), HitTarget::None, None, Some(Tool::Cut));
         gesture.on_move(at(30.0, 10.0));
-        assert_eq!(gesture.on_release(), GestureEvent::LineChanged, "the line should be discarded");
+        assert_eq!(gesture.on_release(), GestureEvent::Repaint, "the line should be discarded");
     }
 
     #[test]

@@ -65,6 +65,7 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
             fifo: false,
         },
         disk: DiskConfig { force_us: 0..0, lazy_us: 0 },
+        has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
         symmetry: Vec::new(),
@@ -74,7 +75,7 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
 /// The large-cluster lab, used to benchmark diagram rendering. It is not in the catalogue.
 pub static LARGE_CLUSTER_LAB: Lab = Lab {
     id: "crowd",
-    family: LabFamily::FailureDetection,
+    family: LabFamily::Coordination,
     title: strings::BENCHMARK_TITLE,
     sentence: strings::BENCHMARK_DESCRIPTION,
     problem: strings::BENCHMARK_PROBLEM,

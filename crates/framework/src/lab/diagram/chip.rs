@@ -3,7 +3,7 @@
 use std::hash::Hash;
 use std::ops::Range;
 
-use faultscope_scene::{ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, digest};
+use faultscope_scene::{ColorToken, Icon, MarkRole, Pen, Point, Rect, Style, TextStyle, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -75,10 +75,11 @@ impl Chip {
         (font::BODY.width_of(&self.label) + 8.0).max(Self::HEIGHT)
     }
 
-    pub(crate) fn draw(&self, pen: &mut Pen<'_>, rect: Rect) {
+    /// Returns the style of the body and the colour of the label.
+    fn style(&self) -> (Style, ColorToken) {
         let (fill, stroke) = (Style::fill(self.tint.fill()), self.tint.stroke());
         let sheet = Style::fill(ColorToken::Sheet);
-        let (style, color) = match self.state {
+        match self.state {
             ChipState::Stored => (fill.with_stroke(stroke, 1.0), ColorToken::Ink),
             ChipState::Pending => (sheet.with_stroke(stroke, 1.5).dashed(4.0, 3.0), ColorToken::Ink),
             ChipState::Emphasized => (fill.with_stroke(stroke, 2.5), ColorToken::Ink),
@@ -88,7 +89,11 @@ impl Chip {
             ChipState::Lost => {
                 (Style::fill(ColorToken::DangerFill).with_stroke(ColorToken::Danger, 2.0), ColorToken::Danger)
             }
-        };
+        }
+    }
+
+    pub(crate) fn draw(&self, pen: &mut Pen<'_>, rect: Rect) {
+        let (style, color) = self.style();
         pen.rect(rect, 3.0_f64.min(rect.width / 4.0), style);
         let font = [font::BODY, font::CAPTION].into_iter().find(|font| {
             font.width_of(&self.label) <= rect.width && 1.15 * f64::from(font.size) <= rect.height + 0.5
@@ -146,6 +151,25 @@ impl WidgetPainter<'_> {
     /// Draws a chip that fills the rectangle.
     pub fn chip(&mut self, rect: Rect, chip: &Chip) {
         self.identified_chip(rect, chip, 0, MarkRole::Chip);
+    }
+
+    /// Draws a chip as a chat bubble. `text` is below the label given 26 px of height, and otherwise beside it if
+    /// it fits. A lost bubble is red, but has no cross.
+    pub fn bubble(&mut self, rect: Rect, chip: &Chip, text: &str) {
+        let (style, color) = chip.style();
+        let mut part = self.part(0, chip.digest(), MarkRole::Chip);
+        part.pen().rect(rect, rect.height / 4.0, style);
+        let font = if rect.height >= 36.0 { TextStyle::sans(14.0) } else { font::BODY };
+        let padding = ((rect.width - font.width_of(text)) / 2.0).clamp(3.0, 8.0);
+        let mut inside = rect.inset(padding, ((rect.height - 28.0) / 3.0).max(0.0));
+        if rect.height >= 26.0 {
+            part.text(inside.take_top(13.0), &chip.label, font::CAPTION.bold(), color);
+            part.text(inside, text, if rect.height < 27.0 { font::CAPTION } else { font }, ColorToken::Ink);
+        } else {
+            inside.take_left(part.text(inside, &chip.label, font::CAPTION.bold(), color) + 4.0);
+            part.first_fitting(inside, &[text], font::CAPTION, ColorToken::Ink);
+        }
+        self.reserve(rect);
     }
 
     /// Draws a chip, with the given name and role unless it has a key.

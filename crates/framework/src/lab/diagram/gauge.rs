@@ -1,6 +1,6 @@
-//! Widgets for quantities: tallies of votes, bars, stacks of coins and hash rings.
+//! Widgets for quantities: clock faces, tallies of votes, bars, stacks of coins and hash rings.
 
-use faultscope_scene::{ColorToken, Icon, MarkRole, Point, Rect, Segment, Style, digest};
+use faultscope_scene::{ColorToken, Icon, Identity, MarkRole, Point, Rect, Segment, Style, digest};
 
 use super::{Tint, WidgetPainter, font};
 
@@ -46,6 +46,31 @@ const MIN_VOTE_PITCH: f64 = 9.0;
 const THRESHOLD_GAP: f64 = 6.0;
 
 impl WidgetPainter<'_> {
+    /// Draws the largest clock face that fits. Its hand is `turns` clockwise from the top, and a wedge of at most one
+    /// turn spans its difference from `reference_turns`.
+    pub fn dial(&mut self, rect: Rect, turns: f64, reference_turns: f64, tint: Tint) {
+        let (center, radius) = (rect.center(), (rect.width.min(rect.height) / 2.0 - 4.0).max(1.0));
+        let mut pen = self.pen();
+        pen.circle(center, radius, Style::stroke(tint.stroke(), 2.0).with_fill(ColorToken::Sheet));
+        pen.identify(Identity::EXACT);
+        let error = (turns - reference_turns).clamp(-1.0, 1.0);
+        let rim =
+            (0..=24).map(|step| center.polar(radius - 1.0, reference_turns + error * f64::from(step) / 24.0));
+        pen.polyline(&rim.chain([center]).collect::<Vec<_>>(), true, Style::fill(tint.fill()));
+        for tick in (0..10).map(|tick| f64::from(tick) / 10.0) {
+            pen.line(
+                center.polar(0.85 * radius, tick),
+                center.polar(radius, tick),
+                Style::stroke(ColorToken::Quiet, 1.0),
+            );
+        }
+        let reference = Style::stroke(ColorToken::InkSoft, 1.0).dashed(2.0, 3.0);
+        pen.line(center, center.polar(radius, reference_turns), reference);
+        let (tip, hand) = (center.polar(radius - 1.0, turns), Style::stroke(tint.stroke(), 2.0));
+        pen.line(center, tip, hand).circle(tip, 3.5, hand.with_fill(ColorToken::Sheet));
+        pen.circle(center, 2.5, Style::fill(tint.stroke()));
+    }
+
     /// Draws votes from the left, with a bar after the first `threshold` unless that is 0, and returns the width
     /// used. The circles are as large as the height allows. If they would be tiny, it draws a count: "5/9".
     pub fn tally(&mut self, rect: Rect, votes: &[Vote], threshold: usize) -> f64 {

@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 use faultscope_scene::{
-    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, MarkRole, Pen, Point, Rect, Shape, Style,
-    TextStyle,
+    Anchor, ColorToken, HitTarget, Icon, Identity, Layer, Mark, MarkRole, Pen, Point, Rect, Segment, Shape,
+    Style, TextStyle,
 };
 use faultscope_sim::{Node, Status};
 
@@ -25,6 +25,12 @@ pub enum NodeShape {
     Bank,
     /// A cylinder, for a database or replica, with the name and id at the top and the status at the bottom.
     Cylinder,
+    /// A mobile phone, with a dot in the node's tint, the name and the status above its screen.
+    Phone,
+    /// A laptop, whose screen is laid out like a phone's.
+    Laptop,
+    /// A tent, laid out like a bank. Its flag and base take the status's tint.
+    Tent,
 }
 
 /// The presentation of one node. [`Diagram::node_style`] supplies the defaults.
@@ -201,17 +207,22 @@ impl<'a> Diagram<'a> {
     /// must be drawn exactly once.
     ///
     /// A box needs 16 px of height for its header alone, and offers its height minus 36 px. A bank offers its
-    /// height minus about 75 px, and a cylinder minus about 60 px; both become boxes below 90 px.
+    /// height minus about 75 px, a cylinder minus 60 px and a phone minus 32 to 58 px; they become boxes below 90 px.
     pub fn node(&mut self, id: NodeId, rect: Rect, style: &NodeStyle) -> Rect {
         let Some(node) = self.source.world.node(id) else { return rect.centered(0.0, 0.0) };
         let is_round = style.shape == NodeShape::Disc;
         let bounds = if is_round { rect.centered(rect.height, rect.width) } else { rect };
         let fits_building = rect.height >= 90.0 && rect.width >= 48.0;
-        let has_roof = style.shape == NodeShape::Bank && fits_building;
+        let has_roof = matches!(style.shape, NodeShape::Bank | NodeShape::Tent) && fits_building;
         self.placements.push(NodePlacement { id, bounds, is_round, has_roof });
         let (content, corner) = match style.shape {
             NodeShape::Disc => (rect.centered(0.0, 0.0), self.disc(node, bounds, style)),
-            NodeShape::Bank | NodeShape::Cylinder if fits_building => self.building(node, rect, style),
+            NodeShape::Bank | NodeShape::Tent | NodeShape::Cylinder if fits_building => {
+                self.building(node, rect, style)
+            }
+            NodeShape::Phone | NodeShape::Laptop if fits_building => {
+                (self.device(node, rect, style), rect.at(1.0, 0.0) + Point::new(-5.0, -1.0))
+            }
             _ => (self.boxed(node, rect, style), rect.at(1.0, 0.0) + Point::new(-3.0, -1.0)),
         };
         if bounds.width.min(bounds.height)
@@ -369,7 +380,44 @@ impl<'a> Diagram<'a> {
         content
     }
 
-    /// Draws a bank or cylinder, and returns its content area and the position of its first badge.
+    /// Draws a phone or laptop and returns its screen.
+    fn device(&mut self, node: &Node, mut rect: Rect, style: &NodeStyle) -> Rect {
+        let (status, color) = self.status(node, style);
+        let title = self.title(node, style, rect.width / 2.0);
+        let suffix = self.id_after(&title, node.id);
+        let is_laptop = style.shape == NodeShape::Laptop;
+        let is_large = !is_laptop && rect.width >= 140.0 && rect.height >= 270.0;
+        let (corner, padding, frame) = if is_large { (24.0, 10.0, 3.0) } else { (12.0, 4.0, 2.0) };
+        let mut widgets = self.name_widgets(node.id);
+        if is_laptop {
+            let base = Style::fill(ColorToken::Sunk).with_stroke(ColorToken::Ink, frame);
+            widgets.pen().rect(rect.take_bottom(8.0), 4.0, base);
+            rect = rect.inset(8.0, 0.0);
+        }
+        if is_down(node.status) {
+            widgets.pen().identify(BODY).rect(rect, corner, Style::down());
+            widgets.pen().rect(rect.inset(5.0, 5.0), corner - 5.0, Style::fill(ColorToken::NodeDown));
+        } else {
+            let body = Style::fill(ColorToken::Sheet).with_stroke(ColorToken::Ink, frame);
+            widgets.pen().identify(BODY).rect(rect, corner, body);
+        }
+        if is_large {
+            widgets.pen().rect(rect.take_top(18.0).centered(46.0, 4.0), 2.0, Style::fill(ColorToken::Ink));
+        }
+        let bar = rect.take_top(24.0).inset(2.0, 0.0);
+        widgets.pen().line(bar.at(0.0, 1.0), bar.at(1.0, 1.0), Style::stroke(ColorToken::Hair, 1.0));
+        let mut header = bar.inset(padding, 0.0);
+        let dot = Style::fill(style.tint.fill()).with_stroke(style.tint.stroke(), 1.5);
+        widgets.pen().circle(header.take_left(18.0).at(0.4, 0.5), 6.0, dot);
+        let status_width = font::BODY.width_of(status) + 4.0;
+        if font::TITLE.width_of(&title) + status_width <= header.width {
+            widgets.text(header.take_right(status_width), status, font::BODY.end(), color);
+        }
+        widgets.name(header, (&title, &suffix), Anchor::Start);
+        rect.inset(padding, padding.min(8.0))
+    }
+
+    /// Draws a bank, tent or cylinder, and returns its content area and the position of its first badge.
     fn building(&mut self, node: &Node, rect: Rect, style: &NodeStyle) -> (Rect, Point) {
         let (status, color) = self.status(node, style);
         let body = body_style(node.status, style);
@@ -400,6 +448,18 @@ impl<'a> Diagram<'a> {
                 widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
             }
             corner = header.at(1.0, 0.0) + Point::new(-4.0, -4.0);
+        } else if style.shape == NodeShape::Tent {
+            let roof = walls.take_top((rect.height / 3.0).clamp(34.0, 60.0));
+            walls = walls.inset(6.0, 0.0);
+            footer = walls.take_bottom(if rect.height < 130.0 { 20.0 } else { rect.height.min(190.0) / 5.0 });
+            header = Rect::from_center(roof.at(0.5, 1.0) - Point::new(0.0, 10.0), roof.width, 18.0);
+            widgets.pen().identify(BODY).rect(walls, 0.0, body);
+            draw_tent(&mut widgets.pen(), roof, footer, style.status_tint);
+            walls.take_top(6.0);
+            if is_down(node.status) {
+                widgets.pen().rect(walls.inset(5.0, 5.0), 2.0, plate);
+            }
+            corner = header.at(1.0, 0.0) + Point::new(-4.0, 0.0);
         } else {
             let depth = (rect.width / 10.0).min(9.0);
             widgets.pen().identify(BODY).path(cylinder(rect, depth), body);
@@ -425,6 +485,26 @@ impl<'a> Diagram<'a> {
             draw_badge(&mut pen, Rect::from_center(at, 20.0, 20.0).moved_into(view).center(), icon, color);
         }
     }
+}
+
+/// Draws a tent's roof with its flag, and its base.
+fn draw_tent(pen: &mut Pen<'_>, roof: Rect, base: Rect, tint: Tint) {
+    let (left, peak, right) = (roof.at(0.0, 1.0), roof.at(0.5, 0.24), roof.at(1.0, 1.0));
+    let mut outline = vec![
+        Segment::Move(right),
+        Segment::Cubic(roof.at(0.8, 0.8), roof.at(0.62, 0.55), peak),
+        Segment::Cubic(roof.at(0.38, 0.55), roof.at(0.2, 0.8), left),
+    ];
+    let sag = Point::new(0.0, 8.0);
+    let scallops = (0..8).map(|index| roof.column(index, 8, 0.0));
+    outline.extend(
+        scallops
+            .map(|part| Segment::Cubic(part.at(0.3, 1.0) + sag, part.at(0.7, 1.0) + sag, part.at(1.0, 1.0))),
+    );
+    pen.path(outline, Style::fill(ColorToken::Paper).with_stroke(ColorToken::Control, 1.5).rounded());
+    let flag = [peak, roof.at(0.5, 0.0), roof.at(0.5, 0.08) + Point::new(16.0, 0.0), roof.at(0.5, 0.16)];
+    pen.polyline(&flag, true, Style::fill(tint.stroke()).with_stroke(tint.stroke(), 1.0));
+    pen.rect(base, 2.0, Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.5));
 }
 
 impl WidgetPainter<'_> {

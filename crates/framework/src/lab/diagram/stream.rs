@@ -26,13 +26,14 @@ impl RecentOutcomes {
 
 impl Diagram<'_> {
     /// Sets the path of the link and the messages between two nodes, as the control points of a cubic Bézier curve
-    /// from `from` to `to`. If either node has been dragged, the renderer chooses the path instead.
+    /// from `from` to `to`. The opposite direction shares it, unless that has its own. If either node has been
+    /// dragged, the renderer chooses the path instead.
     pub fn route(&mut self, from: NodeId, to: NodeId, mut points: [Point; 4]) {
         if from > to {
             points.reverse();
         }
         if !self.options.dragged.iter().any(|(id, ..)| [from, to].contains(id)) {
-            self.routes.push(((from.min(to), from.max(to)), points));
+            self.routes.push(((from, to), points));
         }
     }
 

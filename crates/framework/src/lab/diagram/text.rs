@@ -131,6 +131,9 @@ impl WidgetPainter<'_> {
         while !rest.is_empty() && rect.height >= line_height(font) {
             let line = rect.take_top(pitch);
             let mut len = fitting_len(rest, font, line.width);
+            while len > 0 && rest[len..].starts_with(TextStyle::CLOSING_PUNCTUATION) {
+                len = rest[..len].char_indices().next_back().map_or(0, |(start, _)| start);
+            }
             if len == 0 || rect.height < line_height(font) {
                 len = rest.len();
             } else if len < rest.len() && rest[len..].starts_with(|ch: char| ch.is_ascii_graphic()) {

@@ -24,6 +24,9 @@ pub(super) fn apply(diagram: &mut Diagram<'_>) {
         for (rect, _) in diagram.panels.iter_mut().filter(|(_, owner)| *owner == id) {
             *rect = rect.translated(offset);
         }
+        for hotspot in diagram.hotspots.iter_mut().filter(|hotspot| hotspot.owner == Some(id)) {
+            hotspot.bounds = hotspot.bounds.translated(offset);
+        }
         // The default place may be meaningful, such as a position on a ring or inside a site.
         let mut pen = diagram.scene.pen(Layer::Links, HitTarget::None);
         pen.line(origin, origin + offset, Style::stroke(ColorToken::Rule, 1.0).dashed(1.0, 4.0));

@@ -3,14 +3,17 @@
 
 use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
-use faultscope_sim::{DeliveryOutcome, DroppedMessage, InFlightMessage, World};
+use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
 use super::partitions::PartitionShape;
 use super::pills::{ALL_FORMS, Flight, body_style};
 use super::route::Route;
 use crate::lab::Variant;
 use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
+use crate::lab::interaction::{Hotspot, Interaction};
 use crate::run::focus::Focus;
+use crate::run::session::node_name;
+use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
@@ -50,7 +53,7 @@ pub(super) fn draw(
     for index in samples.iter().copied().chain((0..in_flight.len()).filter(|index| !samples.contains(index)))
     {
         let (message, style) = (in_flight[index], &styles[index]);
-        let Some(route) = Route::between(diagram, message.from, message.to) else { continue };
+        let Some(route) = Route::of_message(diagram, message) else { continue };
         let mut progress = progress(diagram, message, &route, barriers);
         if message.waiting {
             let is_ahead = |other: &&&InFlightMessage| {
@@ -117,12 +120,40 @@ pub(super) fn draw(
             );
         }
         draw_selection(diagram, message, bounds);
+        if diagram.holds_messages_on_tap && !message.waiting && (message.held || !style.is_background) {
+            add_hold_hotspot(diagram, variant, message, bounds);
+        }
     }
     // Pills are painted last, so that no dot covers their text.
     for (message, pill, bounds, role) in pills {
         let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id));
         pill.paint(&mut pen, bounds, message.body.is_reply(), role);
     }
+}
+
+fn add_hold_hotspot(
+    diagram: &mut Diagram<'_>,
+    variant: &dyn Variant,
+    message: &InFlightMessage,
+    bounds: Rect,
+) {
+    let (text, action) = match message.held {
+        true => (strings::HOTSPOT_RELEASE, Action::Release(message.message_id())),
+        false => (strings::HOTSPOT_HOLD, Action::Hold(message.message_id())),
+    };
+    let name = |id| node_name(variant, diagram.source.world, id, diagram.lang());
+    let (number, content) = (message.id.to_string(), variant.describe_message(&message.body, false));
+    let label = text.fill(
+        diagram.lang(),
+        &[
+            ("number", &number),
+            ("message", &content),
+            ("from", &name(message.from)),
+            ("to", &name(message.to)),
+        ],
+    );
+    let hotspot = Hotspot::new(label, Interaction::Act(vec![action])).keeping_selection();
+    diagram.hotspot(None, bounds.inflated(7.0).moved_into(diagram.scene.viewport()), hotspot);
 }
 
 fn occupied(diagram: &Diagram<'_>) -> Vec<Rect> {
@@ -243,7 +274,7 @@ fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barri
     sort(&mut order);
     for (is_reply, index) in order {
         let message = in_flight[index];
-        let Some(route) = Route::between(diagram, message.from, message.to) else { continue };
+        let Some(route) = Route::of_message(diagram, message) else { continue };
         let at = route.at(progress(diagram, message, &route, barriers));
         let color = if is_reply { ColorToken::Dot } else { ColorToken::InkSoft };
         diagram.scene.pen(Layer::Labels, HitTarget::Message(message.id)).circle(at, 2.0, Style::fill(color));
@@ -256,7 +287,7 @@ fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Parti
     if since_us >= FADE_US {
         return;
     }
-    let Some(route) = Route::between(diagram, lost.message.from, lost.message.to) else { return };
+    let Some(route) = Route::of_message(diagram, &lost.message) else { return };
     let opacity = 1.0 - since_us as f32 / FADE_US as f32;
     let progress =
         stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);

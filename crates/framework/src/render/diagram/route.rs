@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 use faultscope_scene::{Pen, Point, Rect, Segment, Style};
+use faultscope_sim::InFlightMessage;
 
 use crate::lab::diagram::{Diagram, NodePlacement};
 
@@ -20,14 +21,24 @@ pub(super) struct Route {
 }
 
 impl Route {
-    /// Returns the route between two nodes, which is the same in both directions, if both are drawn.
+    /// Returns the path that the lab has chosen for a message, or else the route between its nodes.
+    pub(super) fn of_message(diagram: &Diagram<'_>, message: &InFlightMessage) -> Option<Self> {
+        let Some(&(_, ends)) = diagram.message_paths.iter().find(|(id, _)| *id == message.id) else {
+            return Self::between(diagram, message.from, message.to);
+        };
+        let points = line(ends[0], ends[1]);
+        Some(Self { points, is_straight: true, ends: ends.map(|end| Rect::from_center(end, 8.0, 8.0)) })
+    }
+
+    /// Returns the route from one node to another, if both are drawn.
     pub(super) fn between(diagram: &Diagram<'_>, from: NodeId, to: NodeId) -> Option<Self> {
         let find = |id| {
             let index = diagram.placements.binary_search_by_key(&id, |placement| placement.id).ok()?;
             diagram.placements.get(index).copied()
         };
         let (one, other) = (find(from.min(to))?, find(from.max(to))?);
-        let chosen = diagram.routes.iter().find(|(ends, _)| *ends == (one.id, other.id));
+        let directed = |wanted| diagram.routes.iter().find(|(ends, _)| *ends == wanted);
+        let chosen = directed((from, to)).or_else(|| directed((to, from)));
         let is_straight = chosen.is_none() && one.is_round && other.is_round && from != to;
         let mut points = match chosen {
             Some((_, points)) => *points,
@@ -84,7 +95,10 @@ fn blossom([a, b, c, d]: [Point; 4], [t, u, v]: [f64; 3]) -> Point {
 
 fn straight(one: NodePlacement, other: NodePlacement) -> [Point; 4] {
     let rim = |from: Rect, to: Rect| from.center().towards(to.center(), from.width / 2.0 + 1.0);
-    let (start, end) = (rim(one.bounds, other.bounds), rim(other.bounds, one.bounds));
+    line(rim(one.bounds, other.bounds), rim(other.bounds, one.bounds))
+}
+
+fn line(start: Point, end: Point) -> [Point; 4] {
     [start, start.lerp(end, 1.0 / 3.0), start.lerp(end, 2.0 / 3.0), end]
 }
 

@@ -331,6 +331,7 @@ fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimCon
             fifo: true,
         },
         disk: DiskConfig { force_us: 1..1, lazy_us: 1 },
+        has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
         symmetry: Vec::new(),

@@ -132,14 +132,18 @@ fn exhausts_small_paxos() {
     let (explorer, explored) = explore(spec, bounds.clone());
     assert!(explorer.is_exhausted(), "{:?}", explorer.limits());
     for result in &explored {
-        // The run has no learners.
-        let is_exercised = result.id != "learned-is-chosen";
-        let expected = if is_exercised { SearchVerdict::Exhausted } else { SearchVerdict::Vacuous };
-        assert_eq!(result.verdict, expected, "{}", result.id);
+        // The run has no learners, but proposers also learn values.
+        assert_eq!(result.verdict, SearchVerdict::Exhausted, "{}", result.id);
     }
     // Within the same bounds, a proposer that ignores accepted values violates agreement.
     let bounds =
         Bounds { stop_condition: StopCondition::FirstViolation, properties: vec!["agreement"], ..bounds };
     let (_, explored) = explore(&spec.replace("single", "ignores-accepted"), bounds);
     assert_replays(&explored, "agreement");
+}
+
+#[test]
+fn monitor_without_state_counts_as_exercised() {
+    let (_, explored) = explore("clocks:ntp;r1;s1", bounds_for("offset-error"));
+    assert_ne!(explored[0].verdict, SearchVerdict::Vacuous);
 }

@@ -1,7 +1,7 @@
 //! Editing a run's action list, and saving and restoring branches when a run is reopened.
 
 use faultscope_core::collections::sort_by_key;
-use faultscope_sim::{RunSpec, ScheduledAction};
+use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
 
 use super::super::{INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, OpenError, Session, validate_actions};
 use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
@@ -19,6 +19,15 @@ pub struct SavedBranch {
 }
 
 impl Session {
+    /// Returns the run's actions followed by further ones, each at a time in microseconds, for [`Session::rewrite`].
+    pub fn actions_with(&self, added: &[(u64, Action)]) -> Vec<ScheduledAction> {
+        let added = added
+            .iter()
+            .cloned()
+            .map(|(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
+        self.run().actions().iter().cloned().chain(added).collect()
+    }
+
     /// Replaces the run's actions, given in any order, and simulates up to the previous end. The original run
     /// and named branches are forked instead of overwritten. The change is one undo entry.
     ///

@@ -1,0 +1,74 @@
+//! Interactive widgets: buttons, segmented controls and invisible hotspots.
+
+use faultscope_core::NodeId;
+use faultscope_scene::{ColorToken, Rect, Style};
+
+use super::{Diagram, font};
+use crate::lab::interaction::{Hotspot, PlacedHotspot};
+
+impl<'a> Diagram<'a> {
+    /// Returns what the user has selected within the picture, such as events or a tab. The view chooses what the
+    /// numbers mean. It must tolerate any, because seeking can remove what they refer to.
+    pub fn selection(&self) -> &'a [u32] {
+        &self.options.selection
+    }
+
+    /// Returns whether the mouse or a drag is on the hotspot at `rect`.
+    pub fn is_hovered(&self, rect: Rect) -> bool {
+        self.options.hovered.is_some_and(|at| rect.contains(at))
+    }
+
+    /// Returns whether a hint may suggest an action with this verb: always, unless an exercise has no budget for it.
+    pub fn may_suggest(&self, verb: &str) -> bool {
+        self.options.exercise_verbs.as_ref().is_none_or(|verbs| verbs.iter().any(|listed| listed == verb))
+    }
+
+    /// Makes `rect` interactive without drawing anything. It should be at least 24 px wide and high.
+    pub fn hotspot(&mut self, owner: impl Into<Option<NodeId>>, rect: Rect, hotspot: Hotspot) {
+        self.hotspots.push(PlacedHotspot { bounds: rect, owner: owner.into(), hotspot });
+    }
+
+    /// Draws a button, which is filled if it `is_primary`, and disabled without a hotspot.
+    pub fn button(
+        &mut self,
+        owner: Option<NodeId>,
+        rect: Rect,
+        text: &str,
+        is_primary: bool,
+        hotspot: Option<Hotspot>,
+    ) {
+        let (fill, stroke, ink) = match hotspot {
+            None => (ColorToken::Sunk, ColorToken::Rule, ColorToken::InkSoft),
+            Some(_) if is_primary => (ColorToken::Accent, ColorToken::Accent, ColorToken::OnAccent),
+            Some(_) => (ColorToken::Sheet, ColorToken::Accent, ColorToken::Accent),
+        };
+        let width = if hotspot.is_some() && self.is_hovered(rect) { 2.0 } else { 1.0 };
+        let mut widgets = self.widgets(owner);
+        widgets.pen().rect(rect.inset(1.0, 1.0), 5.0, Style::stroke(stroke, width).with_fill(fill));
+        widgets.text(rect.inset(3.0, 0.0), text, font::BODY.bold().middle(), ink);
+        widgets.reserve(rect);
+        if let Some(hotspot) = hotspot {
+            self.hotspot(owner, rect, hotspot);
+        }
+    }
+
+    /// Draws equally wide options, such as tabs, each with its text. The one at index `selected` is filled.
+    pub fn segmented(
+        &mut self,
+        owner: Option<NodeId>,
+        rect: Rect,
+        options: Vec<(String, Hotspot)>,
+        selected: usize,
+    ) {
+        let count = options.len();
+        for (index, (text, hotspot)) in options.into_iter().enumerate() {
+            self.button(owner, rect.column(index, count, 0.0), &text, index == selected, Some(hotspot));
+        }
+    }
+
+    /// Makes a tap on a foreground message hold it, or release it if it is held. Its other actions stay in its
+    /// context menu.
+    pub fn hold_messages_on_tap(&mut self) {
+        self.holds_messages_on_tap = true;
+    }
+}

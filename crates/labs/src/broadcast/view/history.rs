@@ -1,0 +1,149 @@
+//! The recent conversation: what each message says, and what each screen shows.
+//!
+//! The protocol's messages have no content. A message gets its text from what its sender had delivered, so an answer
+//! always depends causally on its question.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
+use faultscope_sim::History;
+
+use crate::broadcast::query::{Causality, Delivery, process_index};
+use crate::broadcast::{MAX_PROCESSES, Step, World, strings};
+
+const MAX_CONTENTS: usize = 48;
+const MAX_BUBBLES: usize = 8;
+/// One for each process but the first, which starts with a question.
+const GREETINGS: [LocalizedText; MAX_PROCESSES - 1] =
+    [strings::CHAT_HELLO, strings::CHAT_HI, strings::CHAT_MORNING];
+/// A question, a detail that its sender adds, and the answer.
+const TOPICS: [[LocalizedText; 3]; 3] = [
+    [strings::CHAT_LUNCH, strings::CHAT_LUNCH_DETAIL, strings::CHAT_LUNCH_ANSWER],
+    [strings::CHAT_FOOD, strings::CHAT_FOOD_DETAIL, strings::CHAT_FOOD_ANSWER],
+    [strings::CHAT_FILM, strings::CHAT_FILM_DETAIL, strings::CHAT_FILM_ANSWER],
+];
+
+/// The content of a message. The number is an index into [`GREETINGS`] or [`TOPICS`].
+#[derive(Clone, Copy)]
+pub(super) enum Content {
+    Greeting(u8),
+    Question(u8),
+    Detail(u8),
+    Answer(u8, BroadcastId),
+}
+
+impl Content {
+    pub(super) fn text(self) -> LocalizedText {
+        match self {
+            Self::Greeting(index) => GREETINGS[usize::from(index)],
+            Self::Question(topic) => TOPICS[usize::from(topic)][0],
+            Self::Detail(topic) => TOPICS[usize::from(topic)][1],
+            Self::Answer(topic, _) => TOPICS[usize::from(topic)][2],
+        }
+    }
+
+    /// Returns the question that this answers.
+    pub(super) fn question(self) -> Option<BroadcastId> {
+        if let Self::Answer(_, question) = self { Some(question) } else { None }
+    }
+}
+
+/// A delivered message.
+#[derive(Clone, Copy)]
+pub(super) struct Bubble {
+    pub(super) id: BroadcastId,
+    /// `None` if the message was no longer recent when it was delivered.
+    pub(super) content: Option<Content>,
+    /// A message that happened before this one, but had not been delivered.
+    pub(super) overtaken: Option<BroadcastId>,
+}
+
+#[derive(Clone, Default)]
+struct Member {
+    bubbles: Vec<Bubble>,
+    last_sent: Option<Content>,
+    unsent_answer: Option<Content>,
+}
+
+#[derive(Clone, Default)]
+pub(in crate::broadcast) struct Chat {
+    /// The newest is first.
+    contents: Vec<(BroadcastId, Content)>,
+    causality: Causality,
+    members: [Member; MAX_PROCESSES],
+    next_topic: u8,
+}
+
+impl Chat {
+    /// Returns the latest deliveries of a process, the oldest first.
+    pub(super) fn bubbles(&self, process: NodeId) -> &[Bubble] {
+        &self.members[process_index(process)].bubbles
+    }
+
+    /// Returns the content of a message, if it is recent.
+    pub(super) fn content(&self, id: BroadcastId) -> Option<Content> {
+        self.contents.iter().find(|(other, _)| *other == id).map(|&(_, content)| content)
+    }
+
+    /// Returns the recent message with this name.
+    pub(super) fn find(&self, name: &str) -> Option<BroadcastId> {
+        self.contents.iter().map(|&(id, _)| id).find(|id| strings::message_name(id) == name)
+    }
+
+    /// Returns what a process would say now.
+    pub(super) fn draft(&self, process: NodeId) -> Content {
+        let member = &self.members[process_index(process)];
+        match (member.last_sent, member.unsent_answer) {
+            (Some(Content::Question(topic)), _) => Content::Detail(topic),
+            (_, Some(answer)) => answer,
+            (None, None) if process_index(process) > 0 => Content::Greeting(process_index(process) as u8 - 1),
+            _ => Content::Question(self.next_topic),
+        }
+    }
+
+    fn broadcast(&mut self, id: BroadcastId) {
+        let content = self.draft(id.sender);
+        let member = &mut self.members[process_index(id.sender)];
+        member.last_sent = Some(content);
+        match content {
+            Content::Question(topic) => self.next_topic = (topic + 1) % TOPICS.len() as u8,
+            Content::Answer(..) => member.unsent_answer = None,
+            Content::Greeting(_) | Content::Detail(_) => {}
+        }
+        self.contents.truncate(MAX_CONTENTS - 1);
+        self.contents.insert(0, (id, content));
+    }
+
+    fn deliver(&mut self, &Delivery { process, id, missing, .. }: &Delivery) {
+        let bubble = Bubble { id, content: self.content(id), overtaken: missing };
+        let member = &mut self.members[process_index(process)];
+        if let Some(Content::Question(topic)) = bubble.content
+            && id.sender != process
+        {
+            member.unsent_answer = Some(Content::Answer(topic, id));
+        }
+        if member.bubbles.len() == MAX_BUBBLES {
+            member.bubbles.remove(0);
+        }
+        member.bubbles.push(bubble);
+    }
+}
+
+impl History<Process> for Chat {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        // A process that has lost its disk starts with an empty screen.
+        if let Some(node) = step.node.and_then(|id| world.node(id))
+            && node.machine().is_some_and(|process| process.queue.log.is_empty())
+        {
+            self.members[process_index(node.id)].bubbles.clear();
+        }
+        for note in step.notes() {
+            if let Note::Broadcast { id } = *note {
+                self.broadcast(id);
+            }
+        }
+        for delivery in self.causality.observe(world, step) {
+            self.deliver(&delivery);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The labels and colours of messages, which are the same everywhere in the diagram.
+
+use faultscope_framework::lab::diagram::{Chip, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::broadcast::{BroadcastId, Dependency, Stamp};
+
+use crate::broadcast::query::process_index;
+use crate::broadcast::strings;
+
+pub(super) fn tint(id: BroadcastId) -> Tint {
+    Tint::owner(process_index(id.sender))
+}
+
+pub(super) fn chip(id: BroadcastId) -> Chip {
+    Chip::new(strings::message_name(&id), tint(id))
+}
+
+/// Gives a chip the first of `labels` that fits a bubble `width` pixels wide, if any. It remains the same datum in
+/// playback.
+pub(super) fn relabeled(chip: Chip, labels: &[String], width: f64) -> Chip {
+    let fitting = labels.iter().find(|label| font::CAPTION.bold().width_of(label) + 16.0 <= width);
+    let Some(label) = fitting.cloned() else { return chip };
+    Chip { label, ..chip }.with_datum(chip.label)
+}
+
+pub(super) fn stamp(stamp: &Stamp) -> Option<String> {
+    Some(match stamp {
+        Stamp::None => return None,
+        Stamp::Vector(vector) => format!("{vector:?}"),
+        Stamp::Position(number) => format!("seq={number}"),
+        Stamp::Proposed(proposed) => strings::priority_pair(proposed) + "?",
+        Stamp::Agreed(agreed) => strings::priority_pair(agreed),
+    })
+}
+
+pub(super) fn dependency(dependency: Dependency, lang: Lang) -> String {
+    match dependency {
+        Dependency::Message(id) => strings::message_name(&id),
+        Dependency::Position(number) => format!("seq={number}"),
+        Dependency::Number => strings::VIEW_OWN_NUMBER.get(lang).to_owned(),
+        Dependency::Majority => strings::VIEW_MAJORITY.get(lang).to_owned(),
+    }
+}

@@ -1,0 +1,147 @@
+//! The view, a group chat. Each process is a phone that shows what it has delivered, above its hold-back queue.
+//! Messages travel between the queues.
+
+mod fields;
+mod history;
+mod label;
+mod layout;
+mod phone;
+mod queue;
+
+use faultscope_core::NodeId;
+use faultscope_core::collections::sort_by_key;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, SEQUENCER};
+use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::Action;
+
+use self::history::Chat;
+use self::layout::Layout;
+use super::model::BroadcastModel;
+use super::strings::{self, variant};
+use super::{Node, World, query};
+
+impl LabView for BroadcastModel {
+    type History = Chat;
+
+    const FORMATTERS: Formatters<Process> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<Process> = fields::state;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
+        strings::process_name(node.id).to_owned()
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let is_sequencer = self.order == Order::Sequencer && node.id == SEQUENCER;
+        let role = if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_MEMBER }.get(lang);
+        let remark = match node.machine().map_or(0, |process| process.queue.held_back().count()) {
+            0 => String::new(),
+            count => strings::VIEW_HELD_BACK.fill(lang, &[("count", &count.to_string())]),
+        };
+        NodeAppearance { role: role.to_owned(), remark, ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, chat: &Chat, diagram: &mut Diagram<'_>) {
+        let layout = Layout::new(diagram, world.servers().len());
+        let mut left_rows = phone::Rows::new();
+        for (index, node) in world.servers().enumerate() {
+            let (phone, tray) = (layout.phone(index), layout.queue(index));
+            let rows = phone::draw(diagram, phone, node, chat);
+            queue::draw(diagram, tray, node, chat);
+            diagram.widgets(node.id).arrow(tray.at(0.5, 0.0), phone.at(0.5, 1.0), ColorToken::Control);
+            for (left, peer) in world.servers().enumerate().take(index) {
+                diagram.route(peer.id, node.id, layout.link(left, index));
+                diagram.link(peer.id, node.id);
+            }
+            if index > 0 && !diagram.options.is_question_open && diagram.options.dragged.is_empty() {
+                let gap = Rect::from_corners(layout.phone(index - 1).at(1.0, 0.0), phone.at(0.0, 1.0));
+                phone::draw_swap(diagram, gap, &left_rows, &rows);
+            }
+            left_rows = rows;
+        }
+        // Otherwise a tap selects the message, so that it can be dropped.
+        if diagram.may_suggest("hold") || diagram.may_suggest("release") {
+            diagram.hold_messages_on_tap();
+        }
+        if !diagram.options.is_question_open {
+            draw_hint(diagram, layout.footer, world);
+        }
+    }
+
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
+        let text = match message {
+            Message::Data { stamp, .. } => label::stamp(stamp).unwrap_or_else(|| "Data".to_owned()),
+            Message::Propose { priority, .. } => format!("Propose {}", strings::priority_pair(priority)),
+            Message::Agreed { priority, .. } => format!("Agreed {}", strings::priority_pair(priority)),
+            Message::Ack { .. } => return MessageStyle::background(),
+        };
+        MessageStyle::labeled(text).with_payload(label::chip(message.id()))
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let orders = [
+            (strings::CONTROL_NONE, variant::BEST_EFFORT.id, self.order == Order::Unordered),
+            (strings::CONTROL_FIFO, variant::FIFO.id, self.order == Order::Fifo),
+            (strings::CONTROL_CAUSAL, variant::CAUSAL.id, self.order == Order::Causal),
+            (strings::CONTROL_TOTAL, variant::TOTAL.id, matches!(self.order, Order::Sequencer | Order::Isis)),
+        ];
+        let orders = orders.map(|(label, id, is_selected)| (label, Interaction::Variant(id), is_selected));
+        let mut traveling: Vec<_> = world
+            .messages_in_flight()
+            .filter(|message| !message.waiting && !matches!(message.body, Message::Ack { .. }))
+            .collect();
+        sort_by_key(&mut traveling, |message| (message.held, message.arrives_us, message.id));
+        let slowest = traveling.last().map(|message| Action::Drop(message.message_id()));
+        traveling.retain(|message| !message.held);
+        // Mirroring the arrival times about the last one reverses their order.
+        let last_us = traveling.last().map_or(0, |message| message.arrives_us);
+        let reversal =
+            traveling.iter().filter(|message| message.arrives_us < last_us).map(|message| Action::Delay {
+                message: message.message_id(),
+                by_us: (last_us - message.arrives_us).saturating_mul(2),
+            });
+        vec![
+            Control::switch(strings::CONTROL_ORDER, orders),
+            Control::button(strings::CONTROL_REVERSE, reversal),
+            Control::button(strings::CONTROL_LOSE, slowest),
+            Control::heal(&world),
+        ]
+    }
+}
+
+/// Names a message in flight that is held or awaited, and says what a tap does.
+fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let is_awaited = |to, id| {
+        let process = world.node(to).and_then(query::current_state);
+        process.is_some_and(|process| {
+            process.queue.held_back().any(|(.., needs)| needs == Dependency::Message(id))
+        })
+    };
+    let late = world
+        .messages_in_flight()
+        .filter(|message| matches!(*message.body, Message::Data { id, .. } if message.held || is_awaited(message.to, id)))
+        .min_by_key(|message| (!message.held, message.id));
+    let (lang, is_any_held) = (diagram.lang(), world.messages_in_flight().any(|message| message.held));
+    if !diagram.may_suggest(if is_any_held { "release" } else { "hold" }) {
+        return;
+    }
+    let hint = if is_any_held { strings::VIEW_RELEASE_HINT } else { strings::VIEW_HOLD_HINT }.get(lang);
+    let full = late.map_or_else(
+        || hint.to_owned(),
+        |message| {
+            let name = strings::message_name(&message.body.id());
+            strings::VIEW_ON_ITS_WAY.fill(
+                lang,
+                &[("message", &name), ("name", strings::process_name(message.to)), ("hint", hint)],
+            )
+        },
+    );
+    diagram.widgets(None).first_fitting(rect, &[&full, hint], font::BODY.middle(), ColorToken::Accent);
+}

@@ -1,0 +1,172 @@
+//! A phone's screen, which shows the messages that its process has delivered.
+
+use faultscope_framework::lab::diagram::{
+    ChipState, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font,
+};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_protocol::broadcast::{BroadcastId, Order, SEQUENCER};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style, TextStyle};
+use faultscope_sim::Status;
+
+use super::history::{Bubble, Chat, Content};
+use super::label;
+use crate::broadcast::Node;
+use crate::broadcast::query::{current_state, process_index};
+use crate::broadcast::strings::evidence::{agreement, uniform_agreement};
+use crate::broadcast::strings::{self, command_name, message_name, property};
+
+/// The messages on a screen from the top, each with the y coordinate of its centre.
+pub(super) type Rows = Vec<(Bubble, f64)>;
+
+pub(super) fn draw(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) -> Rows {
+    let (lang, shows_verdicts) = (diagram.lang(), !diagram.options.is_question_open);
+    let is_sequencer =
+        node.id == SEQUENCER && node.params().is_some_and(|params| params.order == Order::Sequencer);
+    let style = NodeStyle {
+        status: if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_GROUP_CHAT }
+            .get(lang)
+            .to_owned(),
+        tint: Tint::owner(process_index(node.id)),
+        ..diagram.node_style(node.id, NodeShape::Phone)
+    };
+    let mut screen = diagram.node(node.id, rect, &style);
+    let is_large = screen.width >= 150.0 && screen.height >= 205.0;
+    draw_composer(diagram, screen.take_bottom(if is_large { 30.0 } else { 24.0 }), node, chat);
+
+    let slots = (screen.height / if is_large { 43.0 } else { 32.0 }).floor().max(3.0);
+    let (pitch, bubbles) = (screen.height / slots, chat.bubbles(node.id));
+    let missed = missed_message(diagram, node, chat);
+    let bubbles = &bubbles[bubbles.len().saturating_sub(slots as usize - usize::from(missed.is_some()))..];
+    let mut widgets = diagram.widgets(node.id);
+    let mut rows = Rows::new();
+    for bubble in bubbles {
+        let mut row = screen.take_top(pitch);
+        row.take_bottom(if is_large { 6.0 } else { 3.0 });
+        let bubble = Bubble { overtaken: bubble.overtaken.filter(|_| shows_verdicts), ..*bubble };
+        draw_bubble(&mut widgets, row, bubble, bubble.id.sender == node.id, lang);
+        rows.push((bubble, row.center().y));
+    }
+    if let Some(id) = missed {
+        let rect = screen.take_top(pitch - 3.0);
+        widgets.bubble(rect, &label::chip(id).with_state(ChipState::Absent), strings::VIEW_MISSED.get(lang));
+        draw_cross(&mut widgets, rect);
+    } else if shows_verdicts {
+        let is_holding = node.machine().is_some_and(|process| process.queue.held_back().next().is_some());
+        draw_verdict(&mut widgets, screen.inset(2.0, 2.0), bubbles, is_holding, lang);
+    }
+    rows
+}
+
+/// Returns the message whose absence from `node` violates agreement.
+fn missed_message(diagram: &Diagram<'_>, node: Node<'_>, chat: &Chat) -> Option<BroadcastId> {
+    let keys =
+        [(agreement::PROCESS, agreement::MESSAGE), (uniform_agreement::PROCESS, uniform_agreement::MESSAGE)];
+    let (_, message) =
+        keys.into_iter().find(|&(process, _)| diagram.evidence(process) == Some(&node.id.to_string()))?;
+    chat.find(diagram.evidence(message)?)
+        .filter(|&id| current_state(node).is_none_or(|process| !process.queue.has_delivered(id)))
+}
+
+fn draw_cross(widgets: &mut WidgetPainter<'_>, bubble: Rect) {
+    widgets.badge(bubble.at(1.0, 0.0) + Point::new(-5.0, 5.0), Icon::Cross, ColorToken::Danger);
+}
+
+fn draw_bubble(widgets: &mut WidgetPainter<'_>, mut row: Rect, bubble: Bubble, is_own: bool, lang: Lang) {
+    let text = bubble.content.map_or("", |content| content.text().get(lang));
+    let mut chip = label::chip(bubble.id);
+    if let Some(missing) = bubble.overtaken {
+        let values = [("message", &*chip.label), ("missing", &*message_name(&missing))];
+        let explained = strings::VIEW_BEFORE.fill(lang, &values);
+        chip = label::relabeled(chip, &[explained], row.width - 10.0).with_state(ChipState::Lost);
+    }
+    let width = TextStyle::sans(14.0).width_of(text).max(chip.width()) + 16.0;
+    let rect = if is_own { row.take_right(width) } else { row.take_left(width) };
+    widgets.bubble(rect, &chip, text);
+    if bubble.overtaken.is_some() {
+        draw_cross(widgets, rect);
+    }
+}
+
+/// Explains the latest message that is out of order, or else why the screen lags, as far as there is room.
+fn draw_verdict(
+    widgets: &mut WidgetPainter<'_>,
+    mut rect: Rect,
+    bubbles: &[Bubble],
+    is_holding: bool,
+    lang: Lang,
+) {
+    let early = bubbles.iter().rev().find_map(|bubble| Some((bubble, bubble.overtaken?)));
+    let (titles, detail, color) = match early {
+        Some((bubble, missing)) => {
+            let (title, detail) = match bubble.content.and_then(Content::question) == Some(missing) {
+                true => (strings::VIEW_EARLY_ANSWER, strings::VIEW_EARLY_ANSWER_DETAIL),
+                false => (strings::VIEW_OUT_OF_ORDER, strings::VIEW_OUT_OF_ORDER_DETAIL),
+            };
+            let values = [("message", &*message_name(&bubble.id)), ("missing", &*message_name(&missing))];
+            ([title, strings::VIEW_OUT_OF_ORDER], detail.fill(lang, &values), ColorToken::Danger)
+        }
+        None if is_holding => {
+            let detail = strings::VIEW_IN_ORDER_DETAIL.get(lang).to_owned();
+            ([strings::VIEW_NOTHING_OUT_OF_ORDER, strings::VIEW_IN_ORDER], detail, ColorToken::Ok)
+        }
+        None => return,
+    };
+    widgets.first_fitting(rect.take_top(20.0), &titles.map(|title| title.get(lang)), font::TITLE, color);
+    // Wrapping wastes part of each line.
+    if font::BODY.width_of(&detail) <= (rect.width - 26.0) * (rect.height / 16.0).floor() {
+        widgets.paragraph(rect, &detail, font::BODY, ColorToken::InkSoft);
+    }
+}
+
+/// Draws the next message with its send button.
+fn draw_composer(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, chat: &Chat) {
+    let (lang, is_up) = (diagram.lang(), node.status == Status::Up);
+    let outline = if diagram.is_hovered(rect) { ColorToken::Accent } else { ColorToken::Rule };
+    let send = strings::VIEW_SEND.get(lang);
+    let draft = if diagram.options.is_question_open { send } else { chat.draft(node.id).text().get(lang) };
+    let (mut widgets, mut field) = (diagram.widgets(node.id), rect);
+    let (center, radius) = (field.take_right(rect.height).center(), rect.height / 2.0);
+    let button = Style::fill(if is_up { ColorToken::Accent } else { ColorToken::Control });
+    widgets.pen().rect(rect, radius, Style::fill(ColorToken::Paper).with_stroke(outline, 1.0));
+    widgets.pen().circle(center, radius - 2.5, button);
+    widgets.arrow(center + Point::new(0.0, 6.0), center - Point::new(0.0, 7.0), ColorToken::OnAccent);
+    field.take_left(10.0);
+    widgets.first_fitting(field, &[draft, send], font::BODY, ColorToken::Quiet);
+    widgets.reserve(rect);
+    if is_up {
+        let label = strings::VIEW_SEND_FROM.fill(lang, &[("name", strings::process_name(node.id))]);
+        let hotspot = Hotspot::new(label, Interaction::command(node.id, command_name::BROADCAST));
+        diagram.hotspot(node.id, rect, hotspot);
+    }
+}
+
+/// Joins the latest two messages that neighbouring screens show in opposite orders, across the `gap` between them.
+pub(super) fn draw_swap(diagram: &mut Diagram<'_>, gap: Rect, left: &Rows, right: &Rows) {
+    // Two messages that both screens delivered in causal order can only be swapped if they are concurrent.
+    let on_both = |&(bubble, left_y): &(Bubble, f64)| {
+        let &(other, right_y) = right.iter().find(|(other, _)| other.id == bubble.id)?;
+        bubble.overtaken.or(other.overtaken).is_none().then_some((bubble.id, left_y, right_y))
+    };
+    let common: Vec<(BroadcastId, f64, f64)> = left.iter().filter_map(on_both).collect();
+    let Some(pair) = common.windows(2).rfind(|pair| pair[0].2 > pair[1].2) else { return };
+    let (lang, ends) = (diagram.lang(), gap.inset(gap.width / 10.0, 0.0));
+    let (detail, ink) = match diagram.is_violated(property::TOTAL_ORDER) {
+        true => (strings::VIEW_NOT_TOTAL, ColorToken::Danger),
+        false => (strings::VIEW_SWAPPED_DETAIL, ColorToken::InkSoft),
+    };
+    let mut widgets = diagram.widgets(None).exact();
+    for &(id, left_y, right_y) in pair {
+        let (from, to) = (Point::new(ends.x, left_y), Point::new(ends.right(), right_y));
+        let (bend, color) = (Point::new(ends.width / 2.0, 0.0), label::tint(id).stroke());
+        let curve = vec![Segment::Move(from), Segment::Cubic(from + bend, to - bend, to)];
+        widgets.pen().path(curve, Style::stroke(color, 1.75));
+        widgets.pen().circle(from, 3.0, Style::fill(color)).circle(to, 3.0, Style::fill(color));
+    }
+    let mut caption = Rect { y: pair[0].1.min(pair[1].2) - 56.0, height: 48.0, ..gap.inset(3.0, 0.0) };
+    if caption.width >= 64.0 && caption.y >= gap.y {
+        let font = font::BODY.middle();
+        widgets.text(caption.take_top(16.0), strings::VIEW_SWAPPED.get(lang), font.bold(), ink);
+        widgets.paragraph(caption, detail.get(lang), font, ink);
+    }
+}

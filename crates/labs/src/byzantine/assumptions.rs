@@ -1,0 +1,57 @@
+//! What the generals assume: a synchronous system with few enough traitors.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::{Assumptions, Correctness, LabFault, SettingConstraint};
+use faultscope_sim::FaultKind;
+
+use super::model::GeneralsModel;
+use super::strings::{self, command_name, setting};
+use super::{CLAIMS, Node};
+
+/// Every other kind of fault can make a loyal general miss a round, which makes it one more traitor.
+pub(super) const ORAL_ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &[FaultKind::Duplication, FaultKind::SlowDisk],
+    max_down_percent: 0,
+    other: &[strings::SYNCHRONY],
+};
+
+pub(super) const SIGNED_ASSUMPTIONS: Assumptions =
+    Assumptions { other: &[strings::SYNCHRONY, strings::LOYAL_SIGNATURES], ..ORAL_ASSUMPTIONS };
+
+const LONG_ROUNDS: SettingConstraint = SettingConstraint {
+    description: strings::LONG_ROUNDS,
+    needed_for: CLAIMS,
+    holds: |settings| settings.read(setting::ROUND_US) > settings.read(engine::LATENCY_US).1,
+};
+
+const ENOUGH_ROUNDS: SettingConstraint = SettingConstraint {
+    description: strings::ENOUGH_ROUNDS,
+    needed_for: &[strings::property::AGREEMENT],
+    holds: |settings| settings.read(setting::TRAITORS) <= settings.read(setting::DEPTH),
+};
+
+/// The bound of the paper's Lemma 1, which is n > 3m for m traitors.
+const ENOUGH_GENERALS: SettingConstraint = SettingConstraint {
+    description: strings::ENOUGH_GENERALS,
+    needed_for: CLAIMS,
+    holds: |settings| {
+        settings.read(setting::GENERALS)
+            > 2 * settings.read(setting::TRAITORS) + settings.read(setting::DEPTH)
+    },
+};
+
+impl LabAssumptions for GeneralsModel {
+    fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {
+        if correctness == Correctness::Correct && !self.is_signed {
+            &[LONG_ROUNDS, ENOUGH_ROUNDS, ENOUGH_GENERALS]
+        } else {
+            &[LONG_ROUNDS, ENOUGH_ROUNDS]
+        }
+    }
+
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        let is_traitor = node.params().is_some_and(|params| params.is_traitor(node.id));
+        Vec::from_iter(is_traitor.then(|| LabFault::unrepaired(command_name::RANDOMIZE)))
+    }
+}

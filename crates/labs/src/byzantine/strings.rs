@@ -1,0 +1,10 @@
+//! Localised strings generated from `byzantine.i18n`.
+
+use faultscope_protocol::byzantine::{Command, Message, Note, Order, Reply, Report, Tactic};
+
+include!(concat!(env!("OUT_DIR"), "/byzantine/byzantine.rs"));
+
+/// Formats a report in the paper's notation, as `attack:n1:n3`.
+pub(super) fn chain(report: &Report) -> String {
+    report.path.iter().fold(report.order.name().to_owned(), |text, id| format!("{text}:{id}"))
+}

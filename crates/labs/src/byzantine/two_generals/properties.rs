@@ -1,0 +1,27 @@
+//! The monitor of coordinated attack.
+
+use faultscope_protocol::byzantine::two_generals::{Note, sender};
+use faultscope_sim::{Observation, Property};
+
+use super::{Step, World};
+use crate::byzantine::strings::{evidence, property};
+
+pub(super) fn all() -> Vec<Property> {
+    vec![property::COORDINATED_ATTACK.always([(0, false); 2], coordinated_attack)]
+}
+
+/// Compares the generals' `latest` decisions, each a round and whether he attacked, if they are for the same round.
+fn coordinated_attack(latest: &mut [(u64, bool); 2], _: World<'_>, step: Step<'_>) -> Observation {
+    let Some(&Note::Decided { round, attacks }) = step.notes().next() else {
+        return Observation::NotApplicable;
+    };
+    latest[usize::from(step.node == Some(sender(1)))] = (round, attacks);
+    match *latest {
+        [(first, _), (second, _)] if first != second => Observation::NotApplicable,
+        [first, second] if first == second => Observation::Held,
+        [_, (_, is_second)] => Observation::violated(evidence::CoordinatedAttack {
+            node: &sender(is_second.into()),
+            round: &round,
+        }),
+    }
+}

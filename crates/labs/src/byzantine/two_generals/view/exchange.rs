@@ -1,0 +1,115 @@
+//! A round's messages as arrows from top to bottom, each with what its receiver learns and a button to drop it.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Diagram, Tint, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_protocol::byzantine::two_generals::{Message, sender};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
+use faultscope_sim::Action;
+
+use super::history::{Fate, Messenger, Round};
+use crate::byzantine::two_generals::World;
+use crate::byzantine::two_generals::strings::{self, setting};
+
+pub(super) fn letter(general: NodeId) -> &'static str {
+    if general == sender(0) { "A" } else { "B" }
+}
+
+pub(super) fn message_name(index: u8, lang: Lang) -> String {
+    if index == 0 { strings::PLAN } else { strings::ACK }.fill(lang, &[("index", &index.to_string())])
+}
+
+/// Describes what the receiver of message `index` knows, with at most `depth` levels of nesting.
+fn knowledge(index: u8, depth: u8, lang: Lang) -> String {
+    let letter = ("letter", letter(sender(index + 1)));
+    match (index, depth) {
+        (_, 0) => "…".to_owned(),
+        (0, _) => strings::KNOWS_PLAN.fill(lang, &[letter]),
+        _ => strings::KNOWS_THAT.fill(lang, &[letter, ("fact", &knowledge(index - 1, depth - 1, lang))]),
+    }
+}
+
+pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, round: &Round) {
+    let count = diagram.settings().read(setting::ACKNOWLEDGEMENTS) + 1;
+    let area = area.centered(area.width, f64::from(count) * 84.0);
+    let can_deliver = diagram.options.exercise_verbs.is_some() && diagram.may_suggest("deliver");
+    for index in 0..count {
+        let mut row = area.row(index.into(), count.into(), 0.0).centered(area.width, 46.0);
+        let is_rightward = sender(index) == sender(0);
+        let button = if is_rightward { row.take_left(66.0) } else { row.take_right(66.0) };
+
+        let caption = row.take_top(16.0).inset(4.0, 0.0);
+        let (left, right) = (row.at(0.01, 0.5), row.at(0.99, 0.5));
+        let (from, to) = if is_rightward { (left, right) } else { (right, left) };
+        let messenger = round.messengers.get(usize::from(index));
+        let fate = messenger.map(|messenger| messenger.fate);
+        draw_arrow(diagram, from, to, fate);
+        draw_caption(diagram, caption, index, fate);
+        let hotspot = messenger.and_then(|messenger| capture(diagram, messenger, index));
+        let is_primary = fate == Some(Fate::Traveling);
+        let button = Rect { y: button.bottom() - 29.0, height: 28.0, ..button };
+        diagram.button(None, button, diagram.localize(strings::CAPTURE), is_primary, hotspot);
+        if let Some(messenger) = messenger.filter(|_| is_primary && can_deliver) {
+            let x = if is_rightward { row.right() - button.width } else { row.x };
+            let label = diagram.localize(strings::DELIVER);
+            let hotspot = Hotspot::new(label, Interaction::Act(vec![Action::Deliver(messenger.id)]));
+            diagram.button(None, Rect { x, ..button }, label, true, Some(hotspot));
+        }
+        let dropped = world.recently_dropped().map(|dropped| &dropped.message);
+        for message in (*world).messages_in_flight().chain(dropped) {
+            if message.body.get::<Message>().is_some_and(|body| body.position().1 == index) {
+                diagram.message_path(message.id, from, to);
+            }
+        }
+    }
+}
+
+fn draw_arrow(diagram: &mut Diagram<'_>, from: Point, to: Point, fate: Option<Fate>) {
+    let mut widgets = diagram.widgets(None).behind();
+    match fate {
+        Some(Fate::Received) => widgets.arrow(from, to, Tint::owner(1).stroke()),
+        Some(Fate::Late) => widgets.arrow(from, to, ColorToken::Danger),
+        Some(Fate::Lost) => {
+            let middle = Point::new(from.x.midpoint(to.x), from.y);
+            widgets.pen().line(from, middle, Style::stroke(ColorToken::Danger, 1.5));
+            widgets.badge(middle, Icon::Cross, ColorToken::Danger);
+        }
+        Some(Fate::Traveling) | None => {
+            widgets.pen().line(from, to, Style::stroke(ColorToken::Control, 1.0).dashed(3.0, 4.0));
+        }
+    }
+}
+
+fn draw_caption(diagram: &mut Diagram<'_>, rect: Rect, index: u8, fate: Option<Fate>) {
+    let (lang, font) = (diagram.lang(), font::BODY.middle());
+    let name = message_name(index, lang);
+    let (text, color) = match fate {
+        // The message carries its own label.
+        Some(Fate::Traveling) => return,
+        None => (name, ColorToken::InkSoft),
+        Some(Fate::Lost) => (strings::CAPTURED.fill(lang, &[("message", &name)]), ColorToken::Danger),
+        Some(Fate::Late) => (strings::LATE.fill(lang, &[("message", &name)]), ColorToken::Danger),
+        Some(Fate::Received) => {
+            let mut choices = (1..=index + 1).rev().map(|depth| knowledge(index, depth, lang));
+            (choices.find(|text| font.width_of(text) <= rect.width).unwrap_or(name), ColorToken::Ink)
+        }
+    };
+    diagram.widgets(None).text(rect, &text, font, color);
+}
+
+/// Returns a hotspot that drops a message: now if it is on its way, and otherwise in the past, except in an exercise.
+fn capture(diagram: &Diagram<'_>, messenger: &Messenger, index: u8) -> Option<Hotspot> {
+    let (drop, lang) = (Action::Drop(messenger.id), diagram.lang());
+    let interaction = match messenger.fate {
+        Fate::Traveling if diagram.may_suggest("drop") => Interaction::Act(vec![drop]),
+        Fate::Received if diagram.options.exercise_verbs.is_none() => {
+            Interaction::Insert(vec![(messenger.midway_us, drop)])
+        }
+        _ => return None,
+    };
+    Some(Hotspot::new(
+        strings::CAPTURE_MESSAGE.fill(lang, &[("message", &message_name(index, lang))]),
+        interaction,
+    ))
+}

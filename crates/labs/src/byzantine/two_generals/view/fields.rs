@@ -1,0 +1,12 @@
+//! Node state as JSON fields, for traces and the inspector.
+
+use serde_json::{Map, Value, json};
+
+use crate::byzantine::two_generals::Node;
+
+pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
+    let state = node.machine().map(|general| {
+        json!({ "round": general.round, "exchanged": general.exchanged, "attacked": general.attacked })
+    });
+    if let Some(Value::Object(fields)) = state { fields } else { Map::new() }
+}

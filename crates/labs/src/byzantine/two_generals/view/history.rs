@@ -1,0 +1,66 @@
+//! The round that the diagram shows, with the fate of each message, which its sender does not know.
+
+use faultscope_protocol::byzantine::two_generals::{General, Note, sender};
+use faultscope_sim::{History, MessageId};
+
+use crate::byzantine::two_generals::{Step, World};
+
+/// What has become of a message.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Fate {
+    Traveling,
+    Received,
+    /// It arrived after the receiver had decided.
+    Late,
+    Lost,
+}
+
+/// A message of the round.
+#[derive(Clone, Copy)]
+pub(super) struct Messenger {
+    pub(super) id: MessageId,
+    /// The time halfway between sending and arrival, or that of sending until then.
+    pub(super) midway_us: u64,
+    pub(super) fate: Fate,
+}
+
+/// The latest round for which a plan was sent.
+#[derive(Clone, Default)]
+pub(in crate::byzantine) struct Round {
+    pub(super) number: u64,
+    /// The plan and its acknowledgements.
+    pub(super) messengers: Vec<Messenger>,
+    /// Whether each general attacks, once he has decided.
+    pub(super) attacks: [Option<bool>; 2],
+}
+
+impl History<General> for Round {
+    fn record(&mut self, world: World<'_>, step: Step<'_>) {
+        let decision = &mut self.attacks[usize::from(step.node == Some(sender(1)))];
+        if let Some(&Note::Decided { round, attacks }) = step.notes().next()
+            && round == self.number
+        {
+            *decision = Some(attacks);
+        }
+        // Each message answers the previous one, so only the newest can still be on its way.
+        let newest = (self.number, self.messengers.len().saturating_sub(1) as u8);
+        if let Some(messenger) = self.messengers.last_mut().filter(|last| last.fate == Fate::Traveling) {
+            if step.delivered().is_some_and(|message| message.position() == newest) {
+                messenger.fate = if decision.is_some() { Fate::Late } else { Fate::Received };
+                messenger.midway_us = messenger.midway_us.midpoint(step.at_us);
+            } else if world.messages_in_flight().all(|message| message.body.position() != newest) {
+                messenger.fate = Fate::Lost;
+            }
+        }
+        for sent in step.sent() {
+            let (number, index) = sent.body.position();
+            if index == 0 {
+                *self = Self { number, ..Self::default() };
+            }
+            if (number, usize::from(index)) == (self.number, self.messengers.len()) {
+                let id = MessageId { from: sent.from, to: sent.to, ordinal: sent.ordinal };
+                self.messengers.push(Messenger { id, midway_us: step.at_us, fate: Fate::Traveling });
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The view: a verdict above two tents, with the round's messages between them.
+
+mod exchange;
+mod fields;
+mod history;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
+use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
+use faultscope_sim::Action;
+
+use self::history::{Fate, Round};
+use super::model::TwoGeneralsModel;
+use super::strings::{self, setting::ACKNOWLEDGEMENTS};
+use super::{Node, World};
+use crate::byzantine::strings::evidence::coordinated_attack::ROUND;
+
+impl LabView for TwoGeneralsModel {
+    type History = Round;
+
+    const FORMATTERS: Formatters<General> = Formatters::without_commands(strings::message, strings::note);
+    const STATE: StateFn<General> = fields::state;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        general_name(node.id, lang)
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let remark = node.machine().map_or("", |general| decision_text(general.attacked).get(lang));
+        NodeAppearance { remark: remark.to_owned(), ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
+        let mut area = diagram.area().centered(900.0, 580.0);
+        draw_verdict(diagram, area.take_top(if diagram.is_short() { 46.0 } else { 64.0 }), round);
+        let tents = if diagram.is_wide() {
+            [area.take_left(150.0), area.take_right(150.0)].map(|column| column.centered(140.0, 160.0))
+        } else {
+            let mut row = area.take_top(if diagram.is_short() { 66.0 } else { 120.0 });
+            [row.take_left(136.0), row.take_right(136.0)]
+        };
+        for (side, tent) in (0..).zip(tents) {
+            draw_general(diagram, tent, side, round);
+        }
+        exchange::draw(diagram, area.inset(8.0, 4.0), world, round);
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        MessageStyle::labeled(exchange::message_name(message.position().1, lang))
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        let newest =
+            world.messages_in_flight().filter(|message| !message.waiting).max_by_key(|message| message.id);
+        vec![
+            Control::slider(ACKNOWLEDGEMENTS.title, ACKNOWLEDGEMENTS.key, 0..=5),
+            Control::button(
+                strings::CAPTURE_MESSENGER,
+                newest.map(|message| Action::Drop(message.message_id())),
+            ),
+            Control::heal(&world),
+        ]
+    }
+}
+
+fn general_name(id: NodeId, lang: Lang) -> String {
+    strings::GENERAL.fill(lang, &[("letter", exchange::letter(id))])
+}
+
+fn decision_text(attacks: Option<bool>) -> LocalizedText {
+    match attacks {
+        Some(true) => strings::ATTACKS,
+        Some(false) => strings::STAYS,
+        None => strings::UNDECIDED,
+    }
+}
+
+fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
+    let lang = diagram.lang();
+    let mut detail = match diagram.evidence(ROUND) {
+        Some(round) => strings::ALONE_EARLIER.fill(lang, &[("round", round)]),
+        None => strings::GOAL.get(lang).to_owned(),
+    };
+    let (title, color) = match round.attacks[0]
+        .zip(round.attacks[1])
+        .filter(|_| !diagram.options.is_question_open)
+    {
+        None => (strings::ROUND.fill(lang, &[("round", &round.number.max(1).to_string())]), ColorToken::Ink),
+        Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
+        Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
+        Some((_, is_second)) => {
+            detail = strings::CANNOT_TELL.get(lang).to_owned();
+            let name = general_name(sender(is_second.into()), lang);
+            (strings::ALONE.fill(lang, &[("general", &name)]), ColorToken::Danger)
+        }
+    };
+    let font = TextStyle::sans(if diagram.is_short() { 19.0 } else { 26.0 });
+    let mut widgets = diagram.widgets(None);
+    widgets.text(rect.take_top(rect.height * 0.55), &title, font, color);
+    widgets.text(rect.take_top(18.0), &detail, font::BODY, ColorToken::InkSoft);
+}
+
+/// Draws the first general if `side` is 0, and the second if it is 1.
+fn draw_general(diagram: &mut Diagram<'_>, rect: Rect, side: u8, round: &Round) {
+    let (id, lang, attacks) = (sender(side), diagram.lang(), round.attacks[usize::from(side)]);
+    let tint = attacks.map_or(Tint::Neutral, |attacks| Tint::owner(attacks.into()));
+    let status = decision_text(attacks).get(lang).to_owned();
+    let style = NodeStyle { tint, status, status_tint: tint, ..diagram.node_style(id, NodeShape::Tent) };
+    let mut inside = diagram.node(id, rect, &style);
+    let expected = (diagram.settings().read(ACKNOWLEDGEMENTS) + 1 + side) / 2;
+    let count =
+        round.messengers.iter().filter(|sent| sent.id.to == id && sent.fate == Fate::Received).count();
+    let tally =
+        strings::RECEIVED.fill(lang, &[("count", &count.to_string()), ("expected", &expected.to_string())]);
+    let mut widgets = diagram.widgets(id);
+    widgets.text(inside.take_top(18.0), &tally, font::BODY.middle(), ColorToken::InkSoft);
+    if let Some(attacks) = attacks.filter(|_| inside.height >= 16.0) {
+        widgets.icon(
+            inside.centered(40.0, 40.0),
+            if attacks { Icon::Sword } else { Icon::Flag },
+            ColorToken::Ink,
+        );
+    }
+}

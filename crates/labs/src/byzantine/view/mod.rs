@@ -1,0 +1,106 @@
+//! The view of the generals. The user plays the traitor, with a switch for what it tells each loyal lieutenant.
+
+mod fields;
+mod history;
+mod parts;
+mod rows;
+mod situation;
+mod triangle;
+mod verdict;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::byzantine::{General, Message};
+use serde_json::{Map, Value};
+
+use self::history::Attempts;
+use self::situation::Situation;
+use super::model::GeneralsModel;
+use super::strings::{self, setting};
+use super::{Node, World};
+
+impl LabView for GeneralsModel {
+    type History = Attempts;
+
+    const FORMATTERS: Formatters<General> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<General> = fields::state;
+
+    fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
+        let mut summary = Map::new();
+        summary.insert("messages".to_owned(), attempts.messages.into());
+        summary
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        parts::name(node.id, lang)
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let Some(situation) = Situation::new(world) else { return NodeAppearance::default() };
+        let role =
+            if situation.params.is_traitor(node.id) { strings::VIEW_TRAITOR } else { strings::VIEW_LOYAL };
+        let remark = parts::decision_text(situation, node.id, lang);
+        NodeAppearance {
+            role: role.get(lang).to_owned(),
+            remark,
+            remark_is_input: true,
+            ..NodeAppearance::default()
+        }
+    }
+
+    fn draw(&self, world: World<'_>, attempts: &Attempts, diagram: &mut Diagram<'_>) {
+        let Some(situation) = Situation::new(world) else { return diagram.peers() };
+        let has_room = diagram.options.width >= 690.0 && diagram.options.height >= 400.0;
+        match situation.sole_traitor().filter(|_| has_room && situation.params.generals <= 4) {
+            Some(traitor) => triangle::draw(diagram, situation, attempts, traitor),
+            None => rows::draw(diagram, situation, attempts),
+        }
+    }
+
+    fn message_style(
+        &self,
+        _: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        let report = message.report();
+        let signature = if report.is_forged { strings::VIEW_FORGED } else { strings::VIEW_SIGNED };
+        MessageStyle::labeled(if self.is_signed { signature.get(lang) } else { "" })
+            .with_payload(Chip::new(strings::order_name(&report.order, lang), parts::tint(report.order)))
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let counts = [(strings::CONTROL_THREE, 3), (strings::CONTROL_FOUR, 4)].map(|(label, count)| {
+            (
+                label,
+                Interaction::Set(setting::GENERALS.key, count.to_string()),
+                settings.read(setting::GENERALS) == count,
+            )
+        });
+        let is_loyal = settings.read(setting::COMMANDER) == setting::Commander::Loyal;
+        let commander = |value: &str| Interaction::Set(setting::COMMANDER.key, value.to_owned());
+        let roles = [
+            (strings::VIEW_COMMANDER, commander("traitor"), !is_loyal),
+            (strings::CONTROL_LIEUTENANT, commander("loyal"), is_loyal),
+        ];
+        let kinds = [
+            (strings::CONTROL_ORAL, Interaction::Variant(self.pair[0]), !self.is_signed),
+            (strings::CONTROL_SIGNED, Interaction::Variant(self.pair[1]), self.is_signed),
+        ];
+        let again = Situation::new(world).map(|situation| parts::send_again(situation, None));
+        vec![
+            Control::switch(strings::CONTROL_GENERALS, counts),
+            Control::switch(strings::CONTROL_ROLE, roles),
+            Control::switch(strings::CONTROL_ORDERS, kinds),
+            Control::button(strings::CONTROL_SEND_AGAIN, again.unwrap_or_default()),
+        ]
+    }
+}

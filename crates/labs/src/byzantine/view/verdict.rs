@@ -1,0 +1,162 @@
+//! The result of the latest instance, its explanation, and the table of the user's attempts.
+
+use faultscope_framework::lab::diagram::{Diagram, font};
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_protocol::byzantine::{COMMANDER, Order};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
+
+use super::history::{Attempts, combination};
+use super::parts;
+use super::situation::{Outcome, Situation};
+use crate::byzantine::strings::{self, setting};
+
+/// Draws a headline, the state of the instance and, given the height, how the traitor wins. Until the user
+/// has played, a lieutenant that cannot win is offered three generals instead.
+pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, situation: Situation<'_>, attempts: &Attempts) {
+    if diagram.options.is_question_open {
+        return;
+    }
+    let (lang, params, outcome) = (diagram.lang(), situation.params, situation.outcome());
+    let is_untouched = params.is_automatic
+        && situation.general(COMMANDER).is_some_and(|general| general.chosen_order.is_none());
+    let headline = match outcome {
+        _ if params.traitors.is_empty() => strings::VIEW_NO_TRAITOR,
+        None => strings::VIEW_PLAY,
+        Some(_) if attempts.is_random || is_untouched => strings::VIEW_PLAY,
+        Some(_) if !params.traitors.iter().any(|&id| situation.has_lied(id)) => strings::VIEW_NO_LIE,
+        Some(Outcome::Agreed(_)) => strings::VIEW_LIE_FAILED,
+        Some(_) => strings::VIEW_LIE_WORKED,
+    };
+    let state = match outcome {
+        Some(Outcome::Agreed(..=2)) => strings::VIEW_AGREE.get(lang).to_owned(),
+        Some(Outcome::Agreed(count)) => strings::VIEW_ALL_AGREE.fill(lang, &[("count", &count.to_string())]),
+        Some(Outcome::Disobeyed(id)) => strings::VIEW_DISOBEYS.fill(lang, &[("letter", &parts::letter(id))]),
+        Some(Outcome::Split) => strings::VIEW_SPLIT.get(lang).to_owned(),
+        None if situation.latest.number == 0 => strings::VIEW_NO_ORDER.get(lang).to_owned(),
+        None => strings::VIEW_RUNNING.get(lang).to_owned(),
+    };
+    // Three generals with signatures cannot be beaten either, and an exercise's settings are fixed.
+    let suggests_three = headline == strings::VIEW_LIE_FAILED
+        && params.generals > 3
+        && !params.is_signed
+        && diagram.options.exercise_verbs.is_none();
+    let mut widgets = diagram.widgets(None);
+    widgets.value(
+        rect.take_top((rect.height / 2.2).min(38.0)),
+        headline.get(lang),
+        26.0,
+        Anchor::Start,
+        ColorToken::Ink,
+    );
+    let can_beat_three = !params.is_signed && situation.sole_traitor().is_some_and(|id| id != COMMANDER);
+    if is_untouched && can_beat_three && params.generals > 3 {
+        let label = strings::VIEW_START.get(lang);
+        let hotspot = Hotspot::new(label, Interaction::Set(setting::GENERALS.key, "3".to_owned()));
+        return diagram.button(None, rect.take_top(40.0).take_left(180.0), label, true, Some(hotspot));
+    }
+    let mut line = rect.take_top(22.0);
+    if let Some(outcome) = outcome {
+        let (icon, color) = if outcome.is_violation() {
+            (Icon::Cross, ColorToken::Danger)
+        } else {
+            (Icon::Tick, ColorToken::Ok)
+        };
+        widgets.badge(line.take_left(23.0).at(0.4, 0.5), icon, color);
+        widgets.text(line, &state, font::TITLE, color);
+    } else {
+        widgets.text(line, &state, font::BODY, ColorToken::Quiet);
+    }
+    if !params.traitors.is_empty() {
+        let goal = match params.is_traitor(COMMANDER) {
+            _ if suggests_three => strings::VIEW_TRY_THREE,
+            true => strings::VIEW_GOAL_SPLIT,
+            false => strings::VIEW_GOAL_DISOBEY,
+        };
+        rect.take_top(3.0);
+        widgets.paragraph(rect, goal.get(lang), font::BODY, ColorToken::InkSoft);
+    }
+}
+
+/// Returns whether a loyal lieutenant has just two oral orders, which differ.
+fn is_tied(situation: Situation<'_>) -> bool {
+    let is_tied = |id| {
+        situation.sources(id).all(|from| situation.heard(from, id).is_some())
+            && situation.votes(id, Order::Attack) == (1, 1)
+    };
+    !situation.params.is_signed && situation.loyal_lieutenants().any(is_tied)
+}
+
+/// Returns a sentence on what matters in the latest instance.
+pub(super) fn explanation(situation: Situation<'_>) -> LocalizedText {
+    let params = situation.params;
+    let instances = || situation.loyal_lieutenants().filter_map(|id| situation.instance(id));
+    let has_both = instances().any(|instance| Order::ALL.iter().all(|&order| instance.has_heard(order)));
+    let is_missing = |id| {
+        situation.decision(id).is_some()
+            && situation.sources(id).any(|from| situation.heard(from, id).is_none())
+    };
+    match (params.is_signed, params.is_traitor(COMMANDER)) {
+        _ if params.rounds() == 1 => strings::VIEW_NO_RELAYS,
+        _ if instances().any(|instance| !instance.forgers.is_empty()) => strings::VIEW_FORGERY,
+        (true, _) if has_both => strings::VIEW_BOTH_SIGNED,
+        (true, _) => strings::VIEW_SIGNED_RELAYS,
+        (_, false) if is_tied(situation) => strings::VIEW_INDISTINGUISHABLE,
+        _ if is_tied(situation) => strings::VIEW_TIE,
+        _ if situation.loyal_lieutenants().any(is_missing) => strings::VIEW_MISSING,
+        _ => strings::VIEW_RELAYS,
+    }
+}
+
+/// Draws a column for each combination of orders to two or three lieutenants. With only one, names the remedy for a tie.
+pub(super) fn draw_attempts(
+    diagram: &mut Diagram<'_>,
+    mut rect: Rect,
+    situation: Situation<'_>,
+    attempts: &Attempts,
+) {
+    let (lang, rows) = (diagram.lang(), situation.loyal_lieutenants().count());
+    let (mut widgets, title) = (diagram.widgets(None), rect.take_top(26.0));
+    if rows == 1 {
+        if is_tied(situation) {
+            widgets.text(title, strings::VIEW_TO_TOLERATE.get(lang), font::TITLE.end(), ColorToken::Ink);
+            widgets.text(
+                rect.take_top(14.0),
+                strings::VIEW_REMEDY.get(lang),
+                font::BODY.end(),
+                ColorToken::Quiet,
+            );
+        }
+        return;
+    }
+    let total = 1_usize << rows;
+    let tried = strings::VIEW_TRIED
+        .fill(lang, &[("count", &attempts.tried.len().to_string()), ("total", &total.to_string())]);
+    widgets.text(title, &tried, font::CAPTION.bold().end(), ColorToken::Quiet);
+    let mut band = rect.take_top(21.0 * rows as f64);
+    let (table, letters) = (band.take_right(24.0 * total as f64), band.take_right(16.0));
+    for (row, id) in situation.loyal_lieutenants().enumerate() {
+        widgets.text(letters.row(row, rows, 1.0), &parts::letter(id), font::BODY, ColorToken::Quiet);
+    }
+    for index in 0..total {
+        let column = table.column(index, total, 5.0);
+        let Some((orders, has_won)) = attempts.tried.get(index) else {
+            widgets.pen().rect(column, 3.0, Style::fill(ColorToken::Sunk).faded(0.6));
+            continue;
+        };
+        for (row, &order) in orders.iter().enumerate() {
+            parts::draw_tag(&mut widgets, column.row(row, rows, 1.0), order, "");
+        }
+        if *has_won || combination(situation).as_ref() == Some(orders) {
+            let color = if *has_won { ColorToken::Danger } else { ColorToken::Accent };
+            widgets.pen().rect(column.inflated(2.5), 4.0, Style::stroke(color, 2.0));
+        }
+    }
+    let result = match attempts.tried.iter().any(|&(_, has_won)| has_won) {
+        true => strings::VIEW_HAS_WON,
+        false if attempts.is_random => strings::VIEW_RANDOM,
+        false if attempts.tried.len() == total => strings::VIEW_NONE_WINS,
+        false => strings::VIEW_NO_WIN,
+    };
+    widgets.text(rect.take_top(28.0), result.get(lang), font::BODY.end(), ColorToken::InkSoft);
+}

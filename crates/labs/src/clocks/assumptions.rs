@@ -1,0 +1,17 @@
+//! The faults that logical clocks tolerate.
+
+use faultscope_framework::lab::Assumptions;
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_sim::FaultKind;
+
+use super::model::LogicalModel;
+use super::strings;
+
+/// Logical clocks assume nothing of the network or of physical clocks.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &FaultKind::WITHOUT_CLIENTS,
+    max_down_percent: 100,
+    other: &[strings::DISK_INTACT],
+};
+
+impl LabAssumptions for LogicalModel {}

@@ -1,0 +1,165 @@
+//! The view: a verdict above two timelines, with sliders for ε and the clocks. A large diagram also shows the
+//! same exchange with commit wait toggled.
+
+mod fields;
+mod history;
+mod replay;
+mod timelines;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::schema::{SettingKey, Settings};
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
+use serde_json::{Map, Value, json};
+
+use self::history::Exchange;
+use self::timelines::Panel;
+use super::model::CommitWaitModel;
+use super::strings::{self, millis, setting, variant};
+use super::{Node, World};
+use crate::clocks::strings::evidence::external_consistency::{EARLIER, LATER};
+
+/// The height from which a wide diagram has room for two panels, in pixels.
+const COMPARISON_HEIGHT: f64 = 480.0;
+
+impl LabView for CommitWaitModel {
+    type History = Exchange;
+
+    const FORMATTERS: Formatters<Server> = Formatters::without_commands(strings::message, strings::note);
+    const STATE: StateFn<Server> = fields::state;
+
+    fn summary(&self, _: World<'_>, exchange: &Exchange, _: &Settings) -> Map<String, Value> {
+        let figures = [
+            ("earliest_ms", exchange.post.map(|post| post.interval.earliest_us)),
+            ("post_ms", exchange.post.map(|post| post.timestamp_us)),
+            ("comment_ms", exchange.comment.map(|comment| comment.timestamp_us)),
+            ("wait_ms", exchange.wait_us()),
+        ];
+        let mut summary = Map::new();
+        for (key, time_us) in figures {
+            summary.insert(key.to_owned(), json!(time_us.map(millis)));
+        }
+        summary
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        timelines::server_name(node.id, lang)
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let remark = match node.machine() {
+            Some(Server { is_waiting: true, .. }) => strings::WAITING.get(lang).to_owned(),
+            Some(&Server { timestamp_us: Some(us), .. }) => {
+                strings::STAMP.fill(lang, &[("stamp", &millis(us))])
+            }
+            _ => String::new(),
+        };
+        NodeAppearance { remark, ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, exchange: &Exchange, diagram: &mut Diagram<'_>) {
+        let area = diagram.area();
+        let live = Panel { exchange, is_replay: false };
+        if !diagram.is_wide() || area.height < COMPARISON_HEIGHT {
+            return draw_panels(diagram, area.centered(area.width, 420.0), world, &[live]);
+        }
+        let replayed = replay::with_wait_toggled(world, exchange, diagram.now_us());
+        let replay = Panel { exchange: &replayed, is_replay: true };
+        let panels = if waits(diagram.settings()) { [replay, live] } else { [live, replay] };
+        draw_panels(diagram, area.centered(area.width, 680.0), world, &panels);
+        diagram.widgets(None).pen().line(
+            area.at(0.0, 0.5),
+            area.at(1.0, 0.5),
+            Style::stroke(ColorToken::Rule, 1.0),
+        );
+    }
+
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), _: &Message, lang: Lang) -> MessageStyle {
+        MessageStyle::labeled(strings::SEEN.get(lang))
+    }
+
+    fn controls(&self, _: World<'_>, settings: &Settings) -> Vec<Control> {
+        let slider = |setting: SettingKey<u64>, min_ms: u64| {
+            Control::slider(setting.title, setting.key, (min_ms..=10).map(|ms| ms * 1_000))
+        };
+        vec![
+            Control::switch(
+                strings::SWITCH,
+                [
+                    (strings::ON, Interaction::Variant(variant::COMMIT_WAIT.id), waits(settings)),
+                    (strings::OFF, Interaction::Variant(variant::NO_COMMIT_WAIT.id), !waits(settings)),
+                ],
+            ),
+            slider(setting::UNCERTAINTY_US, 1),
+            slider(setting::A_AHEAD_US, 0),
+            slider(setting::B_BEHIND_US, 0),
+        ]
+    }
+}
+
+fn waits(settings: &Settings) -> bool {
+    settings.disabled_rule_mask().is_enabled(Rule::CommitWait as u8)
+}
+
+fn draw_panels(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, panels: &[Panel<'_>]) {
+    let window = timelines::window(diagram, panels);
+    for (index, &panel) in panels.iter().enumerate() {
+        let mut rect = area.row(index, panels.len(), 12.0);
+        draw_header(diagram, rect.take_top(if diagram.is_wide() { 44.0 } else { 60.0 }), panel);
+        timelines::draw(diagram, rect, world, panel, window);
+    }
+}
+
+fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, panel: Panel<'_>) {
+    let title = diagram.localize(if waits(diagram.settings()) != panel.is_replay {
+        strings::WITH_WAIT
+    } else {
+        strings::WITHOUT_WAIT
+    });
+    let title_rect =
+        if diagram.is_wide() { rect.take_left(210.0).take_top(24.0) } else { rect.take_top(22.0) };
+    diagram.widgets(None).text(title_rect, title, TextStyle::sans(19.0), ColorToken::Ink);
+    if panel.is_replay {
+        let (below, text) =
+            (Rect { y: title_rect.bottom(), height: 16.0, ..title_rect }, diagram.localize(strings::REPLAY));
+        diagram.widgets(None).text(below, text, font::BODY, ColorToken::InkSoft);
+    }
+    let Some((text, is_ordered)) = verdict(diagram, panel) else { return };
+    let (icon, color) =
+        if is_ordered { (Icon::Tick, ColorToken::Ok) } else { (Icon::Cross, ColorToken::Danger) };
+    let font = if diagram.is_wide() { font::TITLE } else { font::BODY.bold() };
+    let mut widgets = diagram.widgets(None);
+    rect.take_top(4.0);
+    widgets.badge(rect.take_left(24.0).at(0.0, 0.0) + Point::new(9.0, 9.0), icon, color);
+    widgets.paragraph(rect, &text, font, color);
+}
+
+/// Returns a sentence on the order of the timestamps, and whether that order is right. A violation by transactions
+/// that are not shown takes precedence over a pair that is in order.
+fn verdict(diagram: &Diagram<'_>, Panel { exchange, is_replay }: Panel<'_>) -> Option<(String, bool)> {
+    let pair = exchange.post.zip(exchange.comment).filter(|_| !diagram.options.is_question_open);
+    let shown = pair.map(|(post, comment)| {
+        let (earlier, later) = (millis(post.timestamp_us), millis(comment.timestamp_us));
+        let is_ordered = post.timestamp_us < comment.timestamp_us;
+        let text = match (is_ordered, earlier == later) {
+            (true, false) => strings::IN_ORDER,
+            (true, true) => strings::JUST_IN_ORDER,
+            (false, true) => strings::TIED,
+            (false, false) => strings::OUT_OF_ORDER,
+        };
+        (text.fill(diagram.lang(), &[("earlier", &earlier), ("later", &later)]), is_ordered)
+    });
+    match (&shown, diagram.evidence(EARLIER).zip(diagram.evidence(LATER))) {
+        (None | Some((_, true)), Some((earlier, later))) if !is_replay => Some((
+            strings::VIOLATED_EARLIER.fill(diagram.lang(), &[("earlier", earlier), ("later", later)]),
+            false,
+        )),
+        _ => shown,
+    }
+}

@@ -1,0 +1,34 @@
+//! What the variants assume of faults.
+
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, LabFault};
+use faultscope_protocol::clocks::ntp::SERVER;
+use faultscope_sim::FaultKind;
+
+use super::model::NtpModel;
+use super::{Node, strings};
+
+/// Excludes only the simulator's clock faults, which move the hardware counter under both of a node's clocks. The
+/// wall clock may be set at any time, with a command.
+pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
+    faults: &{
+        let mut kinds = FaultKind::WITHOUT_CLIENTS;
+        let [.., last] = &mut kinds;
+        assert!(matches!(last, FaultKind::Clock));
+        *last = FaultKind::LostDisk;
+        kinds
+    },
+    max_down_percent: 100,
+    other: &[strings::BOUNDED_DRIFT],
+};
+
+impl LabAssumptions for NtpModel {
+    fn lab_faults(&self, node: Node<'_>, _: &Settings) -> Vec<LabFault> {
+        if node.id == SERVER {
+            Vec::new()
+        } else {
+            ["advance.400", "rewind.400"].map(LabFault::unrepaired).into()
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! The view: three clocks, the latest exchange, its estimate beside the truth, and a slider for each latency.
+
+mod dials;
+mod estimate;
+mod exchange;
+mod fields;
+mod history;
+
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::Diagram;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::clocks::ntp::{LAPTOP, NtpNode, PHONE, SERVER};
+use serde_json::{Map, Value};
+
+use self::history::NtpHistory;
+use super::model::NtpModel;
+use super::strings::{self, command_name};
+use super::{Node, World};
+
+impl LabView for NtpModel {
+    type History = NtpHistory;
+
+    const FORMATTERS: Formatters<NtpNode> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<NtpNode> = fields::state;
+
+    fn summary(&self, _: World<'_>, history: &NtpHistory, _: &Settings) -> Map<String, Value> {
+        fields::summary(history)
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        dials::name(node.id).get(lang).to_owned()
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let latest = node.machine().and_then(|machine| machine.latest);
+        NodeAppearance {
+            role: if node.id == SERVER { strings::REFERENCE } else { strings::CLIENT }.get(lang).to_owned(),
+            remark: latest.map(|found| strings::correction(&found.correction, lang)).unwrap_or_default(),
+            ..NodeAppearance::default()
+        }
+    }
+
+    fn draw(&self, world: World<'_>, history: &NtpHistory, diagram: &mut Diagram<'_>) {
+        let mut area = diagram.area();
+        let (height, gap) = (area.height, if diagram.is_short() { 4.0 } else { 12.0 });
+        let clocks = area.take_top((0.27 * height).min(150.0));
+        area.take_top(gap);
+        let node_box = |index| clocks.column(index, 3, 0.02 * clocks.width);
+        for (index, id) in [LAPTOP, SERVER, PHONE].into_iter().enumerate() {
+            dials::draw(world, id, node_box(index), diagram);
+        }
+        if dials::draw_enlarged(world, node_box(0), area, diagram) {
+            return;
+        }
+        let (client, shown) = history.shown();
+        exchange::draw_sliders(
+            world,
+            client,
+            area.take_bottom(if diagram.is_wide() { 26.0 } else { 38.0 }),
+            diagram,
+        );
+        estimate::draw(client, shown.estimate, area.take_bottom(0.21 * height), diagram);
+        area.take_bottom(gap);
+        if diagram.is_wide() {
+            estimate::draw_arithmetic(
+                shown.estimate,
+                area.take_right((0.38 * area.width).min(290.0)),
+                diagram,
+            );
+            area.take_right(16.0);
+        }
+        exchange::draw(world, client, shown, area, diagram);
+    }
+
+    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+        vec![
+            Control::command(strings::SYNC_LAPTOP, &world, Some(LAPTOP), command_name::SYNC),
+            Control::command(strings::SYNC_PHONE, &world, Some(PHONE), command_name::SYNC),
+            Control::heal(&world),
+        ]
+    }
+}

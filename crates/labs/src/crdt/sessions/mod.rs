@@ -1,0 +1,62 @@
+//! Session guarantees and causal consistency, which run [`faultscope_protocol::crdt::sessions`].
+
+mod assumptions;
+mod model;
+mod properties;
+mod query;
+mod strings;
+mod view;
+
+use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::without;
+use faultscope_protocol::crdt::sessions::{Guarantee, Rule, Sessions};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
+
+use self::assumptions::ASSUMPTIONS;
+use self::model::SessionsModel;
+use self::strings::{setting, variant};
+use super::strings::property;
+
+type World<'a> = TypedWorld<'a, Sessions>;
+type Node<'a> = TypedNode<'a, Sessions>;
+type Step<'a> = TypedStep<'a, Sessions>;
+
+const CLAIMS: &[PropertyId] = &[
+    property::READ_YOUR_WRITES,
+    property::MONOTONIC_READS,
+    property::MONOTONIC_WRITES,
+    property::WRITES_FOLLOW_READS,
+    property::REQUESTS_FINISH,
+];
+
+const BOUNDED_CLAIMS: &[PropertyId] = &[
+    property::FRESH_READS,
+    property::MONOTONIC_WRITES,
+    property::WRITES_FOLLOW_READS,
+    property::REQUESTS_FINISH,
+];
+
+/// A partition keeps Alice's photo from the replica that she reads next.
+const MISSING_WRITE_RUN: &str = "crdt:eventual;r1;s1;automatic=off;@10000do.n4.write.n1.photo;@40000cut.n1;\
+    @50000do.n2.sync;@100000do.n4.read.n2";
+
+pub(super) static SESSIONS: VariantRow<SessionsModel> =
+    variant::SESSIONS.correct(ASSUMPTIONS, CLAIMS).row(SessionsModel { is_sticky: false, claims: CLAIMS });
+
+pub(super) static CAUSAL: VariantRow<SessionsModel> =
+    variant::CAUSAL.correct(ASSUMPTIONS, CLAIMS).row(SessionsModel { is_sticky: true, claims: CLAIMS });
+
+pub(super) static BOUNDED_STALENESS: VariantRow<SessionsModel> = variant::BOUNDED_STALENESS
+    .correct(ASSUMPTIONS, BOUNDED_CLAIMS)
+    .row(SessionsModel { is_sticky: false, claims: BOUNDED_CLAIMS })
+    .preset(&[setting::GUARANTEE.preset(Guarantee::Bounded)]);
+
+pub(super) static EVENTUAL: VariantRow<SessionsModel> = variant::EVENTUAL
+    .naive(MISSING_WRITE_RUN, ASSUMPTIONS, CLAIMS)
+    .row(SessionsModel { is_sticky: false, claims: CLAIMS })
+    .preset(&[without![
+        Rule::ReadYourWrites,
+        Rule::MonotonicReads,
+        Rule::MonotonicWrites,
+        Rule::WritesFollowReads
+    ]]);

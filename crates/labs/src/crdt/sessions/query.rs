@@ -1,0 +1,25 @@
+//! Typed reads of the nodes' state.
+
+use faultscope_core::NodeId;
+use faultscope_protocol::crdt::sessions::{Client, REPLICAS, Replica, Sessions};
+
+use super::{Node, World};
+
+/// Returns a node's index among the replicas or among the clients.
+pub(super) fn index(id: NodeId) -> usize {
+    usize::from(id.number().saturating_sub(1)) % REPLICAS.len()
+}
+
+/// Returns a node's state or, if it is down, the state that it will recover.
+pub(super) fn state(node: Node<'_>) -> Option<&Sessions> {
+    node.machine().or_else(|| node.durable()?.as_ref())
+}
+
+pub(super) fn replica(world: World<'_>, id: NodeId) -> Option<&Replica> {
+    if let Sessions::Replica(replica) = state(world.node(id)?)? { Some(replica) } else { None }
+}
+
+/// Returns the state of a client that is not down.
+pub(super) fn client(world: World<'_>, id: NodeId) -> Option<&Client> {
+    if let Sessions::Client(client) = world.node(id)?.machine()? { Some(client) } else { None }
+}

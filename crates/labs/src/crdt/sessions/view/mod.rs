@@ -1,0 +1,178 @@
+//! The view: the choice of guarantee, the clients with their latest reads, and the replicas with their versions.
+
+mod fields;
+mod history;
+mod nodes;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
+use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::Action;
+
+use self::history::Recent;
+use super::model::{GUARANTEE_IDS, SessionsModel};
+use super::strings::setting::Scenario;
+use super::strings::{self, command_name, setting};
+use super::{Node, World, query};
+use crate::crdt::strings::property;
+
+impl LabView for SessionsModel {
+    type History = Recent;
+
+    const FORMATTERS: Formatters<Sessions> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<Sessions> = fields::state;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        match REPLICAS.contains(&node.id) {
+            true => strings::REPLICA.fill(lang, &[("number", &node.id.number().to_string())]),
+            false => {
+                [strings::ALICE, strings::BOB, strings::CAROL][query::index(node.id)].get(lang).to_owned()
+            }
+        }
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let remark = match node.machine() {
+            Some(Sessions::Replica(replica)) => Some(replica.applied.to_string()),
+            Some(Sessions::Client(client)) => {
+                client.pending.map(|pending| strings::operation_name(&pending.operation, lang))
+            }
+            None => None,
+        };
+        NodeAppearance {
+            remark: remark.unwrap_or_default(),
+            remark_is_input: true,
+            ..NodeAppearance::default()
+        }
+    }
+
+    fn draw(&self, world: World<'_>, recent: &Recent, diagram: &mut Diagram<'_>) {
+        let (mut area, is_wide, is_short) = (diagram.area(), diagram.is_wide(), diagram.is_short());
+        draw_guarantees(diagram, area.take_top(if is_wide { 28.0 } else { 48.0 }), recent);
+        area.take_top(if is_short { 3.0 } else { 12.0 });
+        draw_footer(diagram, area.take_bottom(if is_short { 16.0 } else { 44.0 }), recent);
+        let height = area.height;
+        let clients = area.take_top((0.36 * height).max(94.0));
+        let replicas = area.take_bottom((0.31 * height).max(108.0));
+        let targets = area.take_bottom(if is_short { 24.0 } else { 32.0 });
+        let gap = if is_wide { 0.08 * area.width } else { 4.0 };
+        for (index, id) in REPLICAS.into_iter().enumerate() {
+            nodes::draw_client(diagram, clients.column(index, 3, gap), world, CLIENTS[index], recent);
+            nodes::draw_replica(diagram, replicas.column(index, 3, gap), world, id, recent.newest);
+            nodes::draw_targets(diagram, targets.column(index, 3, gap), id);
+        }
+    }
+
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(message, false));
+        match message {
+            Message::Write { write, .. } | Message::Replicate { write } => {
+                style.with_payload(nodes::version_chip(write.key, write.version))
+            }
+            Message::Fetch { .. } | Message::Pull { .. } => MessageStyle::background(),
+            _ => style,
+        }
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let is_automatic = settings.read(setting::AUTOMATIC);
+        let is_album = settings.read(setting::SCENARIO) == Scenario::Album;
+        let mode = |value: &str| Interaction::Set(setting::AUTOMATIC.key, value.to_owned());
+        let scenario = |value: &str| Interaction::Set(setting::SCENARIO.key, value.to_owned());
+        vec![
+            Control::switch(
+                strings::MODE,
+                [
+                    (strings::AUTOMATIC, mode("on"), is_automatic),
+                    (strings::MANUAL, mode("off"), !is_automatic),
+                ],
+            ),
+            Control::switch(
+                strings::DATA,
+                [
+                    (strings::PHOTOS, scenario("album"), is_album),
+                    (strings::BASEBALL, scenario("baseball"), !is_album),
+                ],
+            ),
+            match is_automatic {
+                true => Control::button(
+                    strings::CUT,
+                    [Action::Partition {
+                        from: REPLICAS[..2].to_vec(),
+                        to: vec![REPLICAS[2]],
+                        one_way: false,
+                    }],
+                ),
+                false => Control::button(
+                    strings::SYNC,
+                    REPLICAS.map(|id| nodes::command(id, &[command_name::SYNC])),
+                ),
+            },
+            Control::heal(&world),
+        ]
+    }
+}
+
+/// Draws a button per guarantee, which replays the run's reads with it.
+fn draw_guarantees(diagram: &mut Diagram<'_>, rect: Rect, recent: &Recent) {
+    let (lang, columns) = (diagram.lang(), if diagram.is_wide() { 8 } else { 4 });
+    let cell =
+        |index: usize| rect.row(index / columns, 8 / columns, 0.0).column(index % columns, columns, 0.0);
+    diagram.widgets(None).text(cell(0), strings::READS.get(lang), font::BODY, ColorToken::InkSoft);
+    for (index, guarantee) in Guarantee::ALL.iter().enumerate() {
+        let set = Interaction::Set(setting::GUARANTEE.key, GUARANTEE_IDS[index].to_owned());
+        let hotspot = Hotspot::new(strings::guarantee_name(guarantee, lang), set);
+        let is_selected =
+            recent.guarantee.unwrap_or(diagram.settings().read(setting::GUARANTEE)) == *guarantee;
+        diagram.button(
+            None,
+            cell(index + 1),
+            &strings::guarantee_label(guarantee, lang),
+            is_selected,
+            Some(hotspot),
+        );
+    }
+}
+
+/// Draws the latest note, and below it the first violation or a hint. If only one line fits, the hint yields.
+fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
+    let lang = diagram.lang();
+    let violations = [
+        (property::READ_YOUR_WRITES, strings::READ_YOUR_WRITES_VIOLATED),
+        (property::MONOTONIC_READS, strings::MONOTONIC_READS_VIOLATED),
+        (property::MONOTONIC_WRITES, strings::MONOTONIC_WRITES_VIOLATED),
+        (property::WRITES_FOLLOW_READS, strings::WRITES_FOLLOW_READS_VIOLATED),
+        (property::FRESH_READS, strings::FRESH_READS_VIOLATED),
+    ];
+    let violated = violations.iter().filter(|(id, _)| diagram.is_violated(*id));
+    if let Some((_, text)) = violated.min_by_key(|(id, _)| diagram.violated_at_us(*id)) {
+        diagram.widgets(None).text(
+            rect.take_bottom(16.0),
+            text.get(lang),
+            font::BODY.bold().middle(),
+            ColorToken::Danger,
+        );
+    } else if !diagram.is_short() || recent.note.is_none() {
+        let has_writes = recent.note.is_some() && diagram.selection().is_empty();
+        let hint = if has_writes { strings::FETCH_HINT } else { strings::REQUEST_HINT };
+        diagram.widgets(None).text(
+            rect.take_bottom(16.0),
+            hint.get(lang),
+            font::BODY.middle(),
+            ColorToken::InkSoft,
+        );
+    }
+    if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
+        let text = nodes::labeled(diagram, id, &strings::note(&note, lang));
+        let font = if diagram.is_short() { font::BODY } else { font::TITLE };
+        diagram.widgets(None).text(rect, &text, font.middle(), ColorToken::Ink);
+    }
+}

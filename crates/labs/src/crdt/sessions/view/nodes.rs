@@ -1,0 +1,192 @@
+//! The boxes of clients and replicas. A request takes two taps: *Read* or *Write* on a client, and then a replica.
+//!
+//! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`].
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
+use faultscope_sim::Action;
+
+use super::history::Recent;
+use crate::crdt::sessions::model::KEY_IDS;
+use crate::crdt::sessions::strings::setting::{self, Scenario};
+use crate::crdt::sessions::strings::{self, command_name};
+use crate::crdt::sessions::{World, query};
+
+const READ: u32 = 0;
+const WRITE: u32 = 1;
+
+pub(super) fn command(node: NodeId, tokens: &[&str]) -> Action {
+    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
+}
+
+pub(super) fn version_chip(key: Key, version: u32) -> Chip {
+    Chip::new(version.to_string(), Tint::owner([0, 2, 3][key as usize]))
+}
+
+/// Returns `text` after the name of a node.
+pub(super) fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
+    let name = diagram.node_style(id, NodeShape::Box).name;
+    strings::LABELED.fill(diagram.lang(), &[("name", &name), ("text", text)])
+}
+
+/// Returns the scenario's id and display name for a key.
+fn key_names(diagram: &Diagram<'_>, key: Key) -> (&'static str, &'static str) {
+    let names =
+        [strings::PHOTO, strings::ALBUM, strings::REPLY, strings::VISITORS, strings::HOME, strings::REPORT];
+    let index = diagram.settings().read(setting::SCENARIO) as usize * Key::ALL.len() + key as usize;
+    (KEY_IDS[index], diagram.localize(names[index]))
+}
+
+fn keys_of(client: NodeId) -> impl Iterator<Item = Key> {
+    Key::ALL.into_iter().filter(move |key| key.writer() == client)
+}
+
+pub(super) fn draw_client(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    id: NodeId,
+    recent: &Recent,
+) {
+    let (lang, index, client) = (diagram.lang(), query::index(id), query::client(world, id));
+    let mut style = diagram.node_style(id, NodeShape::Box);
+    style.icon = diagram.is_wide().then_some(Icon::User);
+    let mut inside =
+        if diagram.is_wide() { diagram.node(id, rect, &style) } else { diagram.data_box(id, rect, style) };
+    let (buttons, count) =
+        (inside.take_bottom((0.22 * inside.height).max(24.0)), 1 + keys_of(id).count().min(1));
+    for (kind, text) in [(READ, strings::READ), (WRITE, strings::WRITE)].into_iter().take(count) {
+        let selection = vec![index as u32, kind];
+        let is_selected = diagram.selection() == selection;
+        let select = Interaction::Select(if is_selected { Vec::new() } else { selection });
+        let hotspot = client.map(|_| Hotspot::new(labeled(diagram, id, text.get(lang)), select));
+        diagram.button(
+            Some(id),
+            buttons.column(kind as usize, count, 0.0),
+            text.get(lang),
+            is_selected,
+            hotspot,
+        );
+    }
+    let Some(client) = client else { return };
+    if inside.height >= 64.0 {
+        for (text, vector) in [(strings::WRITE_VECTOR, client.writes), (strings::READ_VECTOR, client.reads)] {
+            let text = text.fill(lang, &[("vector", &vector.to_string())]);
+            diagram.widgets(id).first_fitting(
+                inside.take_bottom(15.0),
+                &[&text],
+                font::BODY.middle(),
+                ColorToken::InkSoft,
+            );
+        }
+    }
+    let Some((result, (verdict, tint))) = client.result.zip(recent.verdicts[index]) else {
+        diagram.widgets(id).text(
+            inside,
+            strings::NO_READ.get(lang),
+            font::BODY.middle(),
+            ColorToken::InkSoft,
+        );
+        return;
+    };
+    let line = inside.take_bottom((0.35 * inside.height).max(15.0));
+    if !diagram.options.is_question_open {
+        let font = if diagram.is_wide() { font::BODY.bold() } else { font::CAPTION };
+        diagram.widgets(id).text(line, verdict.get(lang), font.middle(), tint.text());
+    }
+    draw_result(diagram, inside, id, result);
+}
+
+fn draw_result(diagram: &mut Diagram<'_>, rect: Rect, id: NodeId, result: Versions) {
+    if diagram.settings().read(setting::SCENARIO) == Scenario::Baseball {
+        let score = format!("{}-{}", result.get(Key::X), result.get(Key::Y));
+        diagram.widgets(id).value(rect, &score, 32.0, Anchor::Middle, ColorToken::Ink);
+        return;
+    }
+    for key in Key::ALL {
+        let cell = rect.centered(rect.width, 28.0).column(key as usize, Key::ALL.len(), 3.0);
+        let mut chip = version_chip(key, result.get(key));
+        let label = format!("{} {}", key_names(diagram, key).1, chip.label);
+        if cell.width >= 60.0 && result.0.iter().all(|&version| version < 100) {
+            chip.label = label;
+        }
+        diagram.widgets(id).named(key).chip(cell, &chip);
+    }
+}
+
+/// Draws a row of versions per key: applied, held back, or missing and ready to be fetched.
+pub(super) fn draw_replica(
+    diagram: &mut Diagram<'_>,
+    rect: Rect,
+    world: World<'_>,
+    id: NodeId,
+    newest: Versions,
+) {
+    let (style, empty, is_wide) =
+        (diagram.node_style(id, NodeShape::Box), Replica::default(), diagram.is_wide());
+    let inside = if is_wide { diagram.node(id, rect, &style) } else { diagram.data_box(id, rect, style) };
+    let replica = query::replica(world, id).unwrap_or(&empty);
+    for key in Key::ALL {
+        let (mut row, (key_id, name)) =
+            (inside.row(key as usize, Key::ALL.len(), 0.0), key_names(diagram, key));
+        let title = row.take_left(if is_wide { 64.0 } else { (row.width - 52.0).clamp(40.0, 52.0) });
+        let with_letter = format!("{} {name}", strings::letter(&key));
+        diagram.widgets(id).first_fitting(
+            title,
+            &[&with_letter, name][usize::from(!is_wide)..],
+            if is_wide { font::BODY } else { font::CAPTION },
+            ColorToken::Ink,
+        );
+        let (newest, received) = (newest.get(key), replica.received.get(key));
+        let slots = ((row.width / (version_chip(key, newest).width() - 4.0).max(24.0)) as u32)
+            .clamp(1, LOGGED_VERSIONS + 1);
+        let first = received.min(newest.saturating_sub(slots - 1));
+        for version in (first..=newest.max(received)).take(slots as usize) {
+            let cell = row.column((version - first) as usize, slots as usize, 0.0);
+            let mut chip = version_chip(key, version);
+            if version == replica.applied.get(key) {
+                chip.state = ChipState::Emphasized;
+            } else if version > replica.applied.get(key) {
+                if replica.log.iter().any(|write| (write.key, write.version) == (key, version)) {
+                    chip.tint = Tint::Warn;
+                } else {
+                    (chip.tint, chip.state) = (Tint::Neutral, ChipState::Pending);
+                    let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
+                    let fetch = [command_name::FETCH, key_id, &chip.label];
+                    let action = command(id, if is_logged { &fetch } else { &[command_name::SYNC] });
+                    let text =
+                        strings::FETCH.fill(diagram.lang(), &[("key", name), ("version", &chip.label)]);
+                    diagram.hotspot(
+                        id,
+                        cell,
+                        Hotspot::new(labeled(diagram, id, &text), Interaction::Act(vec![action])),
+                    );
+                }
+            }
+            diagram
+                .widgets(id)
+                .named(key)
+                .chip(cell.centered(cell.width - 3.0, (cell.height - 3.0).min(26.0)), &chip);
+        }
+    }
+}
+
+/// Draws the buttons that send the selected request to `replica`.
+pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeId) {
+    let &[index, kind] = diagram.selection() else { return };
+    let (Some(&client), target) = (CLIENTS.get(index as usize), replica.to_string()) else { return };
+    let buttons: Vec<_> = if kind == READ {
+        vec![(diagram.localize(strings::READ_HERE), command(client, &[command_name::READ, &target]))]
+    } else {
+        let names = keys_of(client).map(|key| key_names(diagram, key));
+        names.map(|(key_id, name)| (name, command(client, &[command_name::WRITE, &target, key_id]))).collect()
+    };
+    let count = buttons.len();
+    for (index, (text, action)) in buttons.into_iter().enumerate() {
+        let hotspot = Hotspot::new(labeled(diagram, replica, text), Interaction::Act(vec![action]));
+        diagram.button(Some(replica), rect.column(index, count, 0.0), text, true, Some(hotspot));
+    }
+}

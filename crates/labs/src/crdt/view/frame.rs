@@ -1,0 +1,47 @@
+//! What all parts of one frame read from the run.
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
+
+use super::history::Edits;
+use crate::crdt::World;
+use crate::crdt::query::replica_index;
+
+pub(super) struct Frame<'a> {
+    pub(super) world: World<'a>,
+    pub(super) params: &'a Params,
+    pub(super) edits: &'a Edits,
+    pub(super) lang: Lang,
+    /// The state of each of the [`REPLICAS`], which is that on its disk while it is down.
+    pub(super) replicas: [&'a Replica; 3],
+}
+
+impl Frame<'_> {
+    pub(super) fn replica(&self, id: NodeId) -> &Replica {
+        self.replicas[replica_index(id)]
+    }
+
+    /// Returns whether partitions keep `id` from sending to any other replica.
+    pub(super) fn is_offline(&self, id: NodeId) -> bool {
+        REPLICAS.into_iter().all(|peer| peer == id || self.world.is_partitioned(id, peer))
+    }
+
+    /// Returns the replica that is offline, if there is exactly one.
+    pub(super) fn only_offline(&self) -> Option<NodeId> {
+        let mut offline = REPLICAS.into_iter().filter(|&id| self.is_offline(id));
+        offline.next().filter(|_| offline.next().is_none())
+    }
+
+    /// Returns whether all replicas have received the same edits.
+    pub(super) fn has_same_edits(&self) -> bool {
+        let version = self.replicas[0].state.version;
+        self.replicas.iter().all(|replica| replica.state.version == version && replica.early.is_empty())
+    }
+
+    /// Returns the recent edits that some replica lacks, the oldest first.
+    pub(super) fn unsynced_edits(&self) -> Vec<(Tag, Command)> {
+        let is_lacking = |tag| self.replicas.iter().any(|replica| !replica.state.version.contains(tag));
+        self.edits.0.iter().copied().filter(|&(tag, _)| is_lacking(tag)).collect()
+    }
+}

@@ -1,0 +1,112 @@
+//! The view: three devices, each with its own replica, above what they store and a preview of their merge.
+
+mod controls;
+mod device;
+mod fields;
+mod frame;
+mod history;
+mod label;
+mod layout;
+mod stored;
+mod verdict;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::NodeAppearance;
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::crdt::{Kind, Message, REPLICAS, Replica};
+use faultscope_scene::{ColorToken, Rect, Style};
+
+use self::frame::Frame;
+use self::history::Edits;
+use self::layout::Layout;
+use super::model::CrdtModel;
+use super::{Node, World, query, strings};
+
+impl LabView for CrdtModel {
+    type History = Edits;
+
+    const FORMATTERS: Formatters<Replica> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<Replica> = fields::state;
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {
+        strings::replica_name(node.id).to_owned()
+    }
+
+    fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let value = node.machine().map(|replica| strings::value_text(&replica.state.value(), lang));
+        let role = strings::view::REPLICA.get(lang).to_owned();
+        NodeAppearance { role, remark: value.unwrap_or_default(), ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, edits: &Edits, diagram: &mut Diagram<'_>) {
+        let Some(params) = world.params() else { return };
+        let empty = Replica::new(params.data_type);
+        let replicas = REPLICAS.map(|id| world.node(id).and_then(query::current_state).unwrap_or(&empty));
+        let frame = Frame { world, params, edits, lang: diagram.lang(), replicas };
+        let mut layout = Layout::new(diagram);
+        for (index, node) in world.servers().enumerate() {
+            device::draw(diagram, &layout, &frame, node);
+            if let Some(rect) = layout.stored(index) {
+                stored::draw_panel(diagram, rect, &frame, node.id);
+            }
+            for (earlier, peer) in REPLICAS.into_iter().enumerate().take(index) {
+                let line = Style::stroke(ColorToken::Control, 1.25);
+                let is_cut = world.is_partitioned(peer, node.id) || world.is_partitioned(node.id, peer);
+                diagram.route(peer, node.id, layout.link(earlier, index));
+                diagram.styled_link(peer, node.id, if is_cut { line.dashed(2.0, 4.0) } else { line });
+            }
+        }
+        // A counter's key states its merge rule, for which a question may ask.
+        let is_key_hidden = diagram.options.is_question_open && self.data_type.kind() == Kind::Counter;
+        if !layout.is_stacked && !is_key_hidden {
+            stored::draw_key(&mut diagram.widgets(None).exact(), layout.key, &frame);
+        }
+        if !diagram.options.is_question_open {
+            // Lessons and stored runs have no automatic edits to take over from.
+            if params.is_automatic && diagram.options.exercise_verbs.is_none() {
+                let width = if layout.is_stacked { 72.0 } else { 136.0 };
+                controls::draw_automatic_toggle(diagram, layout.header.take_right(width), &frame);
+            }
+            draw_verdicts(diagram, &layout, &frame);
+        }
+    }
+
+    fn message_style(
+        &self,
+        world: World<'_>,
+        ends: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
+        label::message_style(world, ends, message, lang)
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        controls::controls(world, settings, self.data_type)
+    }
+}
+
+/// Draws everything that could reveal the answer to a question.
+fn draw_verdicts(diagram: &mut Diagram<'_>, layout: &Layout, frame: &Frame<'_>) {
+    let violation = verdict::violated_intent(diagram);
+    verdict::draw_headline(&mut diagram.widgets(None).named("headline"), layout.header, frame, violation);
+    if layout.is_stacked {
+        return;
+    }
+    if layout.preview.height > 0.0 {
+        let has_hint = diagram.may_suggest("cut");
+        verdict::draw_preview(&mut diagram.widgets(None).exact(), layout.preview, frame, has_hint);
+    }
+    if diagram.options.dragged.is_empty() {
+        for left in 0..2 {
+            let gap =
+                Rect::from_corners(layout.device(left).at(1.0, 0.52), layout.device(left + 1).at(0.0, 1.0));
+            verdict::draw_comparison(&mut diagram.widgets(None).named(left), gap, frame, left);
+        }
+    }
+}

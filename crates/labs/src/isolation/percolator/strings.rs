@@ -1,0 +1,9 @@
+//! Localised strings generated from `percolator.i18n`.
+
+use faultscope_protocol::isolation::percolator::{
+    Command, Ending, Message, Note, Reply, Stage, TransactionStatus,
+};
+
+use super::query::row_key;
+
+include!(concat!(env!("OUT_DIR"), "/isolation/percolator/percolator.rs"));

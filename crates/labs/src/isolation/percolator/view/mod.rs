@@ -1,0 +1,158 @@
+//! The view: the clients and the timestamp oracle above the two rows, and the latest snapshot below them.
+
+mod client;
+mod fields;
+mod history;
+mod row;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, font};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
+use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
+use serde_json::{Map, Value};
+
+use self::history::Recent;
+use super::model::PercolatorModel;
+use super::query::{self, TOTAL};
+use super::strings::{self, setting};
+use super::{Node, World};
+use crate::isolation::strings::evidence::{atomic_commit, first_committer_wins};
+
+impl LabView for PercolatorModel {
+    type History = Recent;
+
+    const FORMATTERS: Formatters<Percolator> =
+        Formatters::new(strings::message, strings::note, strings::command, strings::reply);
+    const STATE: StateFn<Percolator> = fields::state;
+
+    fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
+        let mut summary = Map::new();
+        summary.insert("total".to_owned(), recent.snapshot.map(|(_, [bob, joe])| bob + joe).into());
+        summary
+    }
+
+    fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
+        match node.id {
+            ORACLE => strings::ORACLE.get(lang).to_owned(),
+            id if ROWS.contains(&id) => strings::ROW.fill(lang, &[("key", query::row_key(id))]),
+            id => strings::CLIENT.fill(lang, &[("letter", if id == CLIENTS[0] { "A" } else { "B" })]),
+        }
+    }
+
+    fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
+        let (remark, is_warning) = match query::client(world, node.id) {
+            Some(client) => client::status(client, lang),
+            None if node.id == ORACLE => (format!("@{}", query::latest_ts(node)), false),
+            None if ROWS.contains(&node.id) && query::row(node).lock.is_some() => {
+                (strings::LOCKED.get(lang).to_owned(), true)
+            }
+            None => (String::new(), false),
+        };
+        let severity = if is_warning { Severity::Warn } else { Severity::Normal };
+        NodeAppearance { remark, severity, ..NodeAppearance::default() }
+    }
+
+    fn draw(&self, world: World<'_>, recent: &Recent, diagram: &mut Diagram<'_>) {
+        let (mut area, is_wide, is_short) = (diagram.area(), diagram.is_wide(), diagram.is_short());
+        draw_footer(diagram, area.take_bottom(if is_short { 24.0 } else { 54.0 }), recent);
+        let rows = area.take_bottom((0.4 * area.height).max(118.0));
+        let mut clients = area.take_top(area.height - (0.24 * area.height).min(area.height - 126.0));
+        let oracle = if is_wide {
+            clients.centered(104.0, clients.height).take_top(70.0)
+        } else {
+            clients.take_top((clients.height - 126.0).clamp(28.0, 64.0)).take_top(22.0).centered(140.0, 22.0)
+        };
+        draw_oracle(diagram, oracle, world);
+        let (share, row_gap) = if is_wide { (0.28, 40.0) } else { (0.485, 6.0) };
+        let clients = [clients.take_left(share * area.width), clients.take_right(share * area.width)];
+        for index in 0..2 {
+            client::draw(diagram, clients[index], world, CLIENTS[index], &recent.transactions[index]);
+            if let Some(node) = world.node(ROWS[index]) {
+                row::draw(diagram, rows.column(index, 2, row_gap), node);
+            }
+        }
+    }
+
+    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(message, false));
+        match *message {
+            Message::Value { balance, .. } => style.with_payload(row::balance_chip(balance)),
+            Message::Prewrite { balance, .. } => {
+                style.with_payload(row::balance_chip(balance).pending_if(true))
+            }
+            _ => style,
+        }
+    }
+
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
+        let is_automatic = settings.read(setting::AUTOMATIC);
+        let set = |value: &str| Interaction::Set(setting::AUTOMATIC.key, value.to_owned());
+        vec![
+            Control::switch(
+                strings::MODE,
+                [(strings::AUTOMATIC, set("on"), is_automatic), (strings::MANUAL, set("off"), !is_automatic)],
+            ),
+            Control::crash(strings::CRASH_CLIENT, &world, Some(CLIENTS[0])),
+            Control::heal(&world),
+        ]
+    }
+}
+
+fn draw_oracle(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
+    let Some(node) = world.node(ORACLE) else { return };
+    let mut style = diagram.node_style(ORACLE, NodeShape::Box);
+    style.icon = Some(Icon::Clock);
+    let inside = diagram.data_box(ORACLE, rect, style);
+    diagram.widgets(ORACLE).value(
+        inside,
+        &query::latest_ts(node).to_string(),
+        26.0,
+        Anchor::Middle,
+        ColorToken::Ink,
+    );
+}
+
+/// Draws the verdict and, if there is space, the latest note.
+fn draw_footer(diagram: &mut Diagram<'_>, mut rect: Rect, recent: &Recent) {
+    let (lang, (text, color)) = (diagram.lang(), verdict(diagram, recent));
+    rect.take_top(if diagram.is_short() { 4.0 } else { 8.0 });
+    let size = if diagram.is_wide() { 22.0 } else { 16.0 };
+    diagram.widgets(None).value(rect.take_top(28.0), &text, size, Anchor::Middle, color);
+    if let Some((id, note)) = recent.note.filter(|_| !diagram.options.is_question_open) {
+        let name = diagram.node_style(id, NodeShape::Box).name;
+        let text = strings::LABELED.fill(lang, &[("name", &name), ("text", &strings::note(&note, lang))]);
+        diagram.widgets(None).first_fitting(rect, &[&text], font::BODY.middle(), ColorToken::InkSoft);
+    }
+}
+
+/// Returns a line on an inconsistent snapshot, or else another violation, or else the latest snapshot.
+fn verdict(diagram: &Diagram<'_>, recent: &Recent) -> (String, ColorToken) {
+    let lang = diagram.lang();
+    let violation = match diagram.evidence(atomic_commit::TS).zip(diagram.evidence(atomic_commit::COMMITTED))
+    {
+        Some((ts, key)) => Some(strings::NOT_ATOMIC.fill(lang, &[("ts", ts), ("key", key)])),
+        None => diagram
+            .evidence(first_committer_wins::START)
+            .map(|ts| strings::LOST_UPDATE.fill(lang, &[("ts", ts)])),
+    };
+    match (recent.snapshot.filter(|_| !diagram.options.is_question_open), violation) {
+        (Some((ts, [bob, joe])), violation) if bob + joe != TOTAL || violation.is_none() => {
+            let (mark, color) =
+                if bob + joe == TOTAL { (" ✓", ColorToken::Ok) } else { (" ✗", ColorToken::Danger) };
+            let [ts, bob, joe, total] = [ts, bob, joe, bob + joe].map(|number| number.to_string());
+            (
+                strings::SNAPSHOT.fill(lang, &[("ts", &ts), ("bob", &bob), ("joe", &joe), ("total", &total)])
+                    + mark,
+                color,
+            )
+        }
+        (_, Some(text)) => (text, ColorToken::Danger),
+        _ => (strings::INVARIANT.fill(lang, &[("total", &TOTAL.to_string())]), ColorToken::Ink),
+    }
+}

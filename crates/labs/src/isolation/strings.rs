@@ -1,0 +1,27 @@
+//! Localised strings generated from `isolation.i18n`, and their formatting helpers.
+
+use faultscope_protocol::isolation::{
+    AbortReason, Command, DeadlockPolicy, Message, Note, Params, Reply, Response, Scenario, TxnId, Version,
+};
+
+use super::properties::checker::Anomaly;
+
+include!(concat!(env!("OUT_DIR"), "/isolation/isolation.rs"));
+
+/// The texts of the diagram.
+pub(super) mod view {
+    include!(concat!(env!("OUT_DIR"), "/isolation/view.rs"));
+}
+
+/// A reference, because a constant expression cannot drop the schedule.
+const DEFAULTS: &Params = &Params::DEFAULT;
+
+/// Formats versions as `x=10, y=20`.
+pub(super) fn assignments(versions: &[Version]) -> String {
+    versions.iter().map(|version| format!("{}={}", version.key, version.value)).collect::<Vec<_>>().join(", ")
+}
+
+/// Formats a cycle as `T1 → T2 → T1`.
+fn closed_path(cycle: &[TxnId]) -> String {
+    cycle.iter().chain(cycle.first()).map(TxnId::to_string).collect::<Vec<_>>().join(" → ")
+}

@@ -1,0 +1,171 @@
+//! One column per session, with its statements in execution order.
+
+use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_protocol::isolation::{AbortReason, DATABASE, TxnId};
+use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
+
+use super::controls;
+use super::frame::Frame;
+use super::history::{Entry, Outcome};
+use super::story::{self, Story};
+use crate::isolation::strings::view as text;
+use crate::isolation::{Node, query};
+
+/// The number of steps in a story without waits.
+const MIN_ROWS: usize = 6;
+const MIN_ROW_HEIGHT: f64 = 16.0;
+const SQL_FONT: TextStyle = TextStyle::mono(11.0);
+
+/// Draws the sessions in `rect`, and routes their messages to `database`.
+pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, database: Rect, frame: &Frame<'_>) {
+    let (gutter, count) = (rect.take_left(26.0), frame.world.clients().len());
+    let is_large = rect.height >= 400.0 && rect.width >= 130.0 * count as f64;
+    let gap = if is_large { 8.0 } else { 3.0 };
+    let mut steps = rect;
+    let headers = steps.take_top(if is_large { 76.0 } else { 22.0 });
+    let lane = steps.take_top(if diagram.is_wide() { 22.0 } else { 2.0 });
+    let buttons = steps.take_bottom(if frame.params.has_fixed_order() {
+        24.0
+    } else if is_large {
+        74.0
+    } else if diagram.is_short() {
+        30.0
+    } else {
+        40.0
+    });
+    let cell = |row: Rect, index| row.column(index, count, gap).inset(gap - 3.0, 0.0);
+    for (index, node) in frame.world.clients().enumerate() {
+        let column = rect.column(index, count, gap);
+        diagram.panel(node.id, column);
+        diagram.widgets(None).behind().pen().rect(column, 6.0, Style::fill(ColorToken::Sunk).faded(0.6));
+        draw_header(diagram, cell(headers, index), node, frame.story);
+        controls::draw_session_buttons(diagram, cell(buttons, index), node, frame);
+        let (from, to) = if diagram.is_wide() {
+            (
+                cell(lane, index).at(0.15, 0.45),
+                Point::new(database.x, lane.at(0.0, 0.45).y.max(database.y + 8.0)),
+            )
+        } else {
+            (column.at(0.5, 0.0), database.at(0.54, 1.0))
+        };
+        let bend =
+            Point::new(from.lerp(to, 0.8).x, if diagram.is_wide() { from.y } else { from.lerp(to, 0.5).y });
+        diagram.route(node.id, DATABASE, [from, Point::new(from.lerp(to, 0.3).x, bend.y), bend, to]);
+        diagram.link(node.id, DATABASE);
+    }
+
+    let entries = &frame.round.entries;
+    let wanted = entries.len().max(frame.params.schedule.operations.len()).max(MIN_ROWS);
+    let rows = wanted.min((steps.height / MIN_ROW_HEIGHT) as usize).max(1);
+    let hidden = entries.len().saturating_sub(rows);
+    let first = hidden.saturating_sub(frame.scroll as usize);
+    for (index, entry) in entries.iter().enumerate().skip(first).take(rows) {
+        let row = steps.row(index - first, rows, 0.0);
+        let row = row.inset(0.0, if row.height >= 30.0 { 1.5 } else { 0.5 });
+        draw_number(diagram, Rect { x: gutter.x, width: 22.0, ..row }, index + 1, index + 1 == entries.len());
+        draw_entry(diagram, cell(row, usize::from(entry.txn.session) - 1), entry, frame.story);
+    }
+    let pages = [
+        ("↑", text::EARLIER, steps.y - 24.0, first.saturating_sub(rows)),
+        ("↓", text::LATER, steps.bottom(), (first + rows).min(hidden)),
+    ];
+    for (symbol, label, y, target) in pages.into_iter().filter(|page| page.3 != first) {
+        let select = Interaction::Select(vec![frame.tab, (hidden - target) as u32]);
+        let hotspot = Hotspot::new(diagram.localize(label), select);
+        diagram.button(None, Rect::new(gutter.x, y, 24.0, 24.0), symbol, false, Some(hotspot));
+    }
+}
+
+fn draw_header(diagram: &mut Diagram<'_>, mut rect: Rect, node: Node<'_>, story: Story) {
+    let session = node.id.number();
+    let mut style = NodeStyle { tint: story::tint(session), ..diagram.node_style(node.id, NodeShape::Box) };
+    // The graph and the table name a session's later transactions T1.2, T1.3 and so on.
+    let txn = query::session(node).map_or(TxnId::first(session), |session| session.txn);
+    if story.person(session).is_some() {
+        style.name = format!("{} · {txn}", style.name);
+    } else if style.name == TxnId::first(session).to_string() {
+        style.name = txn.to_string();
+    }
+    if rect.height < 60.0 {
+        diagram.node(node.id, rect, &NodeStyle { icon: None, ..style });
+        return;
+    }
+    style.shape = NodeShape::Disc;
+    let intent = rect.take_bottom(18.0).inset(-4.0, 0.0);
+    diagram.widgets(node.id).first_fitting(
+        intent,
+        &[story.intent(session)],
+        font::BODY.middle(),
+        ColorToken::InkSoft,
+    );
+    diagram.node(node.id, rect.take_left(56.0).centered(48.0, 48.0), &style);
+    diagram.caption(node.id, rect.centered(rect.width, 32.0), &style, Anchor::Start);
+}
+
+fn draw_number(diagram: &mut Diagram<'_>, rect: Rect, number: usize, is_latest: bool) {
+    let (fill, ink) = if is_latest {
+        (ColorToken::Accent, ColorToken::OnAccent)
+    } else {
+        (ColorToken::Sunk, ColorToken::InkSoft)
+    };
+    let mut widgets = diagram.widgets(None).named(number);
+    widgets.pen().line(rect.at(0.5, 0.0), rect.at(0.5, 1.0), Style::stroke(ColorToken::Hair, 2.0));
+    widgets.pen().rect(rect.centered(20.0, 20.0), 10.0, Style::fill(fill));
+    widgets.text(rect, &number.to_string(), font::CAPTION.bold().middle(), ink);
+}
+
+/// Draws a statement and its outcome, with as much SQL as fits.
+fn draw_entry(diagram: &mut Diagram<'_>, rect: Rect, entry: &Entry, story: Story) {
+    let tint = match entry.outcome {
+        Outcome::WaitsFor(_) => Tint::Warn,
+        Outcome::Aborted(AbortReason::Rollback) => Tint::Neutral,
+        Outcome::Aborted(_) => Tint::Danger,
+        _ => story::tint(entry.txn.session),
+    };
+    let style = Style::fill(tint.fill()).with_stroke(tint.stroke(), 1.0);
+    let mut widgets = diagram.widgets(entry.txn.node()).named((entry.txn, &entry.statement));
+    widgets.pen().rect(rect, 4.0, if tint == Tint::Warn { style.dashed(4.0, 3.0) } else { style });
+    let mut inside = rect.inset(if rect.width >= 160.0 { 7.0 } else { 3.0 }, 0.0);
+    let notation = entry.statement.notation(entry.txn.session);
+    let [mut full, brief] = story.outcome(&entry.outcome);
+    if let Outcome::Read(versions) = &entry.outcome
+        && versions.iter().any(|version| query::dirty_writer(entry.txn, version).is_some())
+    {
+        full = text::DIRTY_READ.fill(story.lang, &[("detail", &brief)]);
+    }
+    let failed = if tint == Tint::Danger { text::ABORTED.get(story.lang) } else { &brief };
+    let has_names = story.person(1).is_some();
+    let statement = if has_names { story::keyword(&entry.statement) } else { &notation };
+    let operation = notation.split('(').next().unwrap_or_default();
+    if rect.height < 27.0 {
+        let both = format!("{statement} {full}");
+        let choices: &[&str] = match tint {
+            Tint::Warn | Tint::Danger => &[&both, &full, &brief, failed, operation],
+            _ if matches!(entry.outcome, Outcome::Read(_)) => &[&full, &brief, statement, operation],
+            _ => &[&full, statement, operation],
+        };
+        widgets.first_fitting(inside, choices, font::CAPTION, ColorToken::Ink);
+        return;
+    }
+    let sql = story.sql(&entry.statement);
+    let fits = rect.height >= 40.0 && sql.lines().all(|line| SQL_FONT.width_of(line) <= inside.width);
+    let lines = if fits { &sql } else { statement }.lines();
+    let line_height = if fits && rect.height < 44.0 { 12.5 } else { 14.0 };
+    inside = inside.centered(inside.width, line_height * lines.clone().count() as f64 + 18.0);
+    if tint == Tint::Danger
+        && lines.clone().take(1).all(|line| SQL_FONT.width_of(line) + 14.0 <= inside.width)
+    {
+        widgets.icon(
+            Rect::new(inside.right() - 12.0, inside.y + 2.0, 12.0, 12.0),
+            Icon::Cross,
+            ColorToken::Danger,
+        );
+    }
+    for line in lines {
+        widgets.first_fitting(inside.take_top(line_height), &[line, operation], SQL_FONT, ColorToken::Ink);
+    }
+    if widgets.first_fitting(inside, &[&full], font::BODY.bold(), ColorToken::Ink) == 0.0 {
+        widgets.first_fitting(inside, &[&full, &brief, failed], font::CAPTION, ColorToken::Ink);
+    }
+}

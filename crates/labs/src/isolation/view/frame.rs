@@ -1,0 +1,21 @@
+//! The inputs that all parts of the diagram share.
+
+use faultscope_protocol::isolation::{Engine, Params};
+
+use super::history::Round;
+use super::story::Story;
+use crate::isolation::World;
+
+#[derive(Clone, Copy)]
+pub(super) struct Frame<'a> {
+    pub(super) world: World<'a>,
+    pub(super) params: &'a Params,
+    /// `None` while the database is down.
+    pub(super) engine: Option<&'a Engine>,
+    pub(super) round: &'a Round,
+    pub(super) story: Story,
+    /// The tab that the user chose on a phone, from 1, or 0 for none. It is the selection's first number.
+    pub(super) tab: u32,
+    /// How many steps the user has scrolled back. It is the selection's second number.
+    pub(super) scroll: u32,
+}

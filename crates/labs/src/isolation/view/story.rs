@@ -1,0 +1,153 @@
+//! The wording of each scenario: the names of its rows and values, its SQL, and its invariant.
+
+use faultscope_framework::lab::diagram::Tint;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
+
+use super::history::{Outcome, Round};
+use crate::isolation::strings::{self, view as text};
+
+/// Returns the colour of a session and of everything that it writes.
+pub(super) fn tint(session: u16) -> Tint {
+    Tint::Owner(session as u8)
+}
+
+/// Returns the SQL keyword of a statement.
+pub(super) fn keyword(statement: &Statement) -> &'static str {
+    match statement {
+        Statement::Read(_) => "SELECT",
+        Statement::Write(..) => "UPDATE",
+        Statement::Commit => "COMMIT",
+        Statement::Abort => "ROLLBACK",
+    }
+}
+
+/// The committed state in a few words.
+pub(super) struct Headline {
+    pub(super) figure: String,
+    /// What the figure should be compared with.
+    pub(super) caption: String,
+    pub(super) is_wrong: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Story {
+    pub(super) scenario: Scenario,
+    pub(super) lang: Lang,
+}
+
+impl Story {
+    /// Returns the name of the person who uses a session, if the story has one.
+    pub(super) fn person(self, session: u16) -> Option<&'static str> {
+        let name = if session == 1 { text::ALICE } else { text::BOB };
+        (self.scenario == Scenario::Doctors).then(|| name.get(self.lang))
+    }
+
+    pub(super) fn actor(self, txn: TxnId) -> String {
+        self.person(txn.session).map_or_else(|| txn.to_string(), str::to_owned)
+    }
+
+    /// Returns what a session's program is meant to do.
+    pub(super) fn intent(self, session: u16) -> &'static str {
+        match (self.scenario, session) {
+            (Scenario::Doctors, _) => text::INTENT_LEAVE,
+            (Scenario::Counter, _) => text::INTENT_INCREMENT,
+            (Scenario::Transfer, 1) => text::INTENT_TRANSFER,
+            (Scenario::Transfer, _) => text::INTENT_SUM,
+            (Scenario::Random | Scenario::Schedule, _) => return "",
+        }
+        .get(self.lang)
+    }
+
+    pub(super) fn row(self, key: Key) -> &'static str {
+        self.person(key as u16 + 1).unwrap_or_else(|| key.into())
+    }
+
+    /// Returns how a sentence refers to a row.
+    pub(super) fn row_phrase(self, key: Key) -> String {
+        let person = self.person(key as u16 + 1);
+        person.map_or_else(|| key.to_string(), |name| text::ROW_OF.fill(self.lang, &[("name", name)]))
+    }
+
+    pub(super) fn value(self, value: i32) -> String {
+        match (self.scenario, value) {
+            (Scenario::Doctors, 0) => text::OFF_CALL.get(self.lang).to_owned(),
+            (Scenario::Doctors, _) => text::ON_CALL.get(self.lang).to_owned(),
+            _ => value.to_string(),
+        }
+    }
+
+    /// Returns a statement as one or two lines of abbreviated SQL.
+    pub(super) fn sql(self, statement: &Statement) -> String {
+        let keys = statement.keys().iter().map(|&key| self.row(key)).collect::<Vec<_>>().join("','");
+        match (statement, self.scenario) {
+            (Statement::Read(_), Scenario::Doctors) => "SELECT name …\nWHERE on_call".to_owned(),
+            (Statement::Write(_, value), Scenario::Doctors) => {
+                format!("UPDATE … on_call={}\nWHERE name = '{keys}'", *value != 0)
+            }
+            (Statement::Read(rows), _) if rows.len() > 1 => format!("SELECT v …\nWHERE k IN ('{keys}')"),
+            (Statement::Read(_), _) => format!("SELECT v …\nWHERE k = '{keys}'"),
+            (Statement::Write(_, value), _) => format!("UPDATE … v = {value}\nWHERE k = '{keys}'"),
+            _ => keyword(statement).to_owned(),
+        }
+    }
+
+    /// Describes an outcome in full and in brief.
+    pub(super) fn outcome(self, outcome: &Outcome) -> [String; 2] {
+        let (lang, is_doctors) = (self.lang, self.scenario == Scenario::Doctors);
+        let (full, brief) = match outcome {
+            Outcome::Read(versions) if is_doctors => {
+                let count = versions.iter().filter(|version| version.value != 0).count();
+                let brief = text::COUNT_ON_CALL.fill(lang, &[("count", &count.to_string())]);
+                (if count == 2 { text::MAY_LEAVE } else { text::READS }, brief)
+            }
+            Outcome::Read(versions) => (text::READS, strings::assignments(versions)),
+            Outcome::Wrote(version) if is_doctors => (text::WRITES, self.value(version.value)),
+            Outcome::Wrote(version) => (text::WRITES, strings::assignments(&[*version])),
+            Outcome::WaitsFor(blocker) => {
+                let full = text::WAITS_FOR.fill(lang, &[("name", &self.actor(*blocker))]);
+                return [full, text::WAITING.get(lang).to_owned()];
+            }
+            Outcome::Committed => (text::COMMITS, "✓".to_owned()),
+            Outcome::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
+            Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, lang)),
+        };
+        [full.fill(lang, &[("detail", &brief)]), brief]
+    }
+
+    pub(super) fn headline(self, engine: &Engine, round: &Round) -> Headline {
+        let rows: Vec<_> = self.scenario.keys().iter().map(|&key| engine.committed(key)).collect();
+        let sum: i64 = rows.iter().map(|row| i64::from(row.value)).sum();
+        let (figure, caption, reference, is_wrong) = match self.scenario {
+            Scenario::Doctors => {
+                (if sum == 1 { text::ONE_DOCTOR } else { text::DOCTORS }, text::AT_LEAST, Some(1), sum < 1)
+            }
+            Scenario::Counter => {
+                let increments = engine.commit_ts.saturating_sub(round.reset_ts) as i64;
+                let expected = i64::from(self.scenario.initial_value(Key::X)) + increments;
+                (text::COUNTER, text::EXPECTED, Some(expected), sum != expected)
+            }
+            Scenario::Transfer => {
+                let seen = total_read(round);
+                (text::TOTAL, text::TOTAL_READ, seen, seen.is_some_and(|seen| seen != sum))
+            }
+            Scenario::Random | Scenario::Schedule => {
+                return Headline {
+                    figure: strings::assignments(&rows),
+                    caption: String::new(),
+                    is_wrong: false,
+                };
+            }
+        };
+        let caption = reference.map(|count| caption.fill(self.lang, &[("count", &count.to_string())]));
+        let figure = figure.fill(self.lang, &[("count", &sum.to_string())]);
+        Headline { figure, caption: caption.unwrap_or_default(), is_wrong }
+    }
+}
+
+/// Returns the sum that the second session's latest transaction saw, once it has read both accounts.
+fn total_read(round: &Round) -> Option<i64> {
+    let reader = *round.transactions.iter().rfind(|txn| txn.session == 2)?;
+    let mut values = round.reads().filter(|read| read.0 == reader).map(|read| i64::from(read.1.value));
+    Some(values.next()? + values.next()?)
+}

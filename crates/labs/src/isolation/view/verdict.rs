@@ -1,0 +1,146 @@
+//! What the graph shows and what follows from it: dependencies and serializability, or waits and deadlock.
+
+use faultscope_framework::lab::diagram::Tint;
+use faultscope_protocol::isolation::{Key, Level, Note, Statement, TxnId};
+
+use super::frame::Frame;
+use super::story::Story;
+use crate::isolation::checker::{Dependency, Edge, Scope};
+use crate::isolation::query::{self, checker_id, txn_id};
+use crate::isolation::strings::{self, view as text};
+
+pub(super) struct Arrow {
+    pub(super) from: TxnId,
+    pub(super) to: TxnId,
+    /// The kind of dependency, such as `rw`. It is empty for a wait.
+    pub(super) kind: &'static str,
+    pub(super) meaning: String,
+    pub(super) cause: String,
+    pub(super) is_in_cycle: bool,
+}
+
+pub(super) struct Verdict {
+    pub(super) is_wait_for: bool,
+    /// At most one per ordered pair of transactions. Those of the cycle come first.
+    pub(super) arrows: Vec<Arrow>,
+    pub(super) title: String,
+    pub(super) detail: String,
+    pub(super) tint: Tint,
+}
+
+impl Verdict {
+    pub(super) fn new(frame: &Frame<'_>) -> Self {
+        let mut verdict = Self::of_waits(frame).unwrap_or_else(|| Self::of_dependencies(frame));
+        for arrow in std::mem::take(&mut verdict.arrows) {
+            if verdict.arrows.iter().all(|other| (other.from, other.to) != (arrow.from, arrow.to)) {
+                verdict.arrows.push(arrow);
+            }
+        }
+        verdict
+    }
+
+    /// Returns the wait-for graph if there is a deadlock, or a wait under two-phase locking.
+    fn of_waits(frame: &Frame<'_>) -> Option<Self> {
+        let (locks, round, lang) = (&frame.engine?.locks, frame.round, frame.story.lang);
+        let waiters = locks.iter().filter(|lock| !lock.is_granted).map(|lock| lock.txn);
+        let cycle =
+            waiters.clone().find_map(|txn| locks.cycle(txn)).unwrap_or_else(|| round.deadlock.clone());
+        let successors = cycle.iter().cycle().skip(1);
+        let mut arrows: Vec<_> =
+            cycle.iter().zip(successors).map(|(&from, &to)| wait(frame, from, to, true)).collect();
+        for from in waiters.filter(|_| frame.params.level == Level::TwoPhaseLocking) {
+            arrows.extend(locks.blockers(from).into_iter().map(|to| wait(frame, from, to, false)));
+        }
+        let (title, tint) =
+            if cycle.is_empty() { (text::NO_DEADLOCK, Tint::Warn) } else { (text::DEADLOCK, Tint::Danger) };
+        let detail = match cycle.iter().find(|&&txn| round.end_of(txn).is_some()) {
+            Some(victim) => text::VICTIM.fill(lang, &[("txn", &victim.to_string())]),
+            None if cycle.is_empty() => arrows.first()?.meaning.clone(),
+            None => text::ALL_WAIT.get(lang).to_owned(),
+        };
+        Some(Self { is_wait_for: true, arrows, title: title.get(lang).to_owned(), detail, tint })
+    }
+
+    fn of_dependencies(frame: &Frame<'_>) -> Self {
+        let (round, lang) = (frame.round, frame.story.lang);
+        let operations = round.operations();
+        let graph = operations.graph(Scope::Tentative);
+        let committed = operations.graph(Scope::Committed).verdict();
+        let is_final =
+            committed.is_err() || round.transactions.iter().all(|&txn| round.end_of(txn).is_some());
+        let (cycle, title, detail, tint) = match committed.and_then(|_| graph.verdict()) {
+            Ok(order) if order.is_empty() => (Vec::new(), String::new(), String::new(), Tint::Neutral),
+            Ok(order) => {
+                let order = order.iter().map(|&id| txn_id(id).to_string()).collect::<Vec<_>>().join(", ");
+                let (title, tint) = match (round.is_truncated, is_final) {
+                    (true, _) => (text::NO_RECENT_CYCLE, Tint::Neutral),
+                    (false, true) if round.was_altered() => (text::SERIALIZABLE_AS_RUN, Tint::Ok),
+                    (false, true) => (text::SERIALIZABLE, Tint::Ok),
+                    (false, false) => (text::NO_CYCLE, Tint::Neutral),
+                };
+                (Vec::new(), title.get(lang).to_owned(), text::ORDER.fill(lang, &[("order", &order)]), tint)
+            }
+            Err(finding) => {
+                let title = if finding.edges.len() > 1 { text::CYCLE } else { text::ANOMALY };
+                let title = title.fill(lang, &[("anomaly", &strings::anomaly(&finding.anomaly, lang))]);
+                let (detail, tint) = if is_final {
+                    (text::NOT_SERIALIZABLE, Tint::Danger)
+                } else {
+                    (text::IF_COMMITTED, Tint::Warn)
+                };
+                (
+                    finding.edges,
+                    title,
+                    detail.fill(lang, &[("phenomenon", finding.anomaly.phenomenon())]),
+                    tint,
+                )
+            }
+        };
+        let arrows =
+            cycle.iter().chain(&graph.edges).map(|edge| dependency(frame.story, edge, cycle.contains(edge)));
+        Self { is_wait_for: false, arrows: arrows.collect(), title, detail, tint }
+    }
+}
+
+fn wait(frame: &Frame<'_>, from: TxnId, to: TxnId, is_in_cycle: bool) -> Arrow {
+    let meaning =
+        text::WAIT_EDGE.fill(frame.story.lang, &[("from", &from.to_string()), ("to", &to.to_string())]);
+    Arrow { from, to, kind: "", meaning, cause: String::new(), is_in_cycle }
+}
+
+fn dependency(story: Story, edge: &Edge, is_in_cycle: bool) -> Arrow {
+    let (from, to, kind) = (txn_id(edge.from), txn_id(edge.to), edge.kind.abbreviation());
+    let meaning = text::BEFORE.fill(story.lang, &[("from", &from.to_string()), ("to", &to.to_string())]);
+    let cause = match edge.kind {
+        Dependency::WriteWrite => text::WRITE_WRITE,
+        Dependency::WriteRead => text::WRITE_READ,
+        Dependency::ReadWrite => text::READ_WRITE,
+    };
+    let row = story.row_phrase(Key::ALL[usize::from(edge.key)]);
+    let cause = cause.fill(
+        story.lang,
+        &[("from", &edge.from_step.to_string()), ("to", &edge.to_step.to_string()), ("row", &row)],
+    );
+    Arrow { from, to, kind, meaning, cause, is_in_cycle }
+}
+
+/// Warns of a next statement that is a commit and would fail or complete an anomaly, by running it on a copy.
+pub(super) fn commit_warning(frame: &Frame<'_>) -> Option<String> {
+    let (engine, lang) = (frame.engine?, frame.story.lang);
+    let sessions = frame.world.clients().filter_map(query::session);
+    let mut ready = sessions.filter(|session| {
+        session.next == Some(Statement::Commit) && engine.active.contains_key(&session.txn)
+    });
+    ready.find_map(|session| {
+        let name = frame.story.actor(session.txn);
+        let notes = engine.clone().execute(session.txn, Statement::Commit, frame.params);
+        if !notes.iter().any(|note| matches!(note, Note::Committed { .. })) {
+            return Some(text::COMMIT_FAILS.fill(lang, &[("name", &name)]));
+        }
+        let mut operations = frame.round.operations();
+        operations.graph(Scope::Committed).verdict().ok()?;
+        operations.commit(checker_id(session.txn));
+        let anomaly = strings::anomaly(&operations.graph(Scope::Committed).verdict().err()?.anomaly, lang);
+        Some(text::COMMIT_ALLOWED.fill(lang, &[("name", &name), ("anomaly", &anomaly)]))
+    })
+}

@@ -1,0 +1,5 @@
+//! Tests of the broadcast lab.
+
+mod cost;
+mod diagram;
+mod monitors;

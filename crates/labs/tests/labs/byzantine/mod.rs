@@ -1,0 +1,10 @@
+//! Tests of the Byzantine faults lab.
+
+mod flp;
+mod generals;
+mod generals_oracle;
+mod generals_view;
+mod pbft;
+mod pbft_oracle;
+mod pbft_view;
+mod two_generals;

@@ -1,0 +1,89 @@
+//! Tests of the two generals: every capture for every number of acknowledgements, and the monitor against an oracle.
+
+use std::collections::BTreeMap;
+
+use faultscope_core::NodeId;
+use faultscope_framework::lab::appearance::RenderOptions;
+use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::render::diagram::hotspots;
+use faultscope_labs::byzantine::LAB;
+use faultscope_protocol::byzantine::two_generals::General;
+
+use crate::testing::{any_contains, node_labels, observe, oracle_seeds, random_trial, session_at};
+
+/// Returns the decisions of A and B in each round, from their states. Asserts that the monitor, which reads notes,
+/// reports the first disagreement.
+fn decisions(spec: &str, until_us: u64) -> Vec<[Option<bool>; 2]> {
+    let (mut rounds, mut disagreed_us) = (BTreeMap::new(), None);
+    let run = observe(spec, until_us, |state, step| {
+        for (side, node) in state.world.servers().enumerate() {
+            if let Some(&General { round, attacked: Some(attacked), .. }) = node.machine() {
+                let pair = rounds.entry(round).or_insert([None; 2]);
+                pair[side] = Some(attacked);
+                disagreed_us = disagreed_us.or(pair.contains(&Some(!attacked)).then_some(step.at_us));
+            }
+        }
+    });
+    assert_eq!(
+        run.head().properties[0].status.step_and_time().map(|(_, at_us)| at_us),
+        disagreed_us,
+        "{spec}"
+    );
+    rounds.into_values().collect()
+}
+
+#[test]
+fn only_losing_the_last_message_makes_its_sender_attack_alone() {
+    for last in 0..=5 {
+        let spec = format!("byzantine:two-generals;r1;s1;acknowledgements={last}");
+        assert_eq!(decisions(&spec, 200_000)[0], [Some(true); 2], "{spec}");
+        for lost in 0..=last {
+            let link = ["n1-n2", "n2-n1"][lost % 2];
+            let spec = format!("{spec};@{}drop.{link}.{}", 25_000 + 10_000 * lost, lost / 2 + 1);
+            let expected = [0, 1].map(|side| Some(lost == last && side == last % 2));
+            assert_eq!(decisions(&spec, 200_000)[..2], [expected, [Some(true); 2]], "{spec}");
+        }
+    }
+}
+
+#[test]
+fn monitor_agrees_with_oracle_under_random_faults() {
+    let variant = LAB.variant("two-generals").expect("the variant should exist");
+    let specs =
+        oracle_seeds(8, 40).map(|seed| random_trial(&LAB, variant, seed, 8_000_000).spec().to_string());
+    let rounds: Vec<_> = specs.flat_map(|spec| decisions(&spec, 8_000_000)).collect();
+    for outcome in [[true, true], [false, false], [false, true]] {
+        assert!(rounds.contains(&outcome.map(Some)), "{outcome:?}");
+    }
+}
+
+#[test]
+fn capture_button_drops_a_message_in_flight_or_in_the_past() {
+    for (now_us, label, verdict) in [
+        (55_000, "ack 3", "General B attacks alone"),
+        (75_000, "ack 3", "General B attacks alone"),
+        (75_000, "plan", "Neither attacks"),
+    ] {
+        let mut session = session_at("byzantine:two-generals;r1;s1", now_us);
+        let buttons = hotspots(&session, &RenderOptions { now_us, ..RenderOptions::default() });
+        let button = buttons.into_iter().find(|it| it.hotspot.label.ends_with(label)).expect(label);
+        let result = match button.hotspot.interaction {
+            Interaction::Act(actions) => session.apply_actions(&actions),
+            Interaction::Insert(actions) => session.rewrite(session.actions_with(&actions)),
+            other => panic!("{label}: {other:?}"),
+        };
+        result.expect(label);
+        session.advance(80_000, 100);
+        let labels = node_labels(&session, None::<NodeId>);
+        assert!(
+            any_contains(&labels, verdict) && any_contains(&labels, &format!("{label}: captured")),
+            "{labels:?}"
+        );
+    }
+}
+
+#[test]
+fn without_waiting_a_lost_plan_makes_the_first_general_attack_alone() {
+    let spec = "byzantine:two-generals;r1;s1;without=await-all;@25000drop.n1-n2.1";
+    assert_eq!(decisions(spec, 80_000), [[Some(true), Some(false)]]);
+}

@@ -1,0 +1,7 @@
+//! Tests of the clocks lab.
+
+mod commit_wait;
+mod diagram;
+mod happens_before;
+mod logical;
+mod ntp;

@@ -1,0 +1,200 @@
+//! Compares the data types and the lessons' answers with recordings of Yjs, Automerge and Loro.
+//!
+//! `tests/recordings/record-crdt.cjs` made the recordings, and describes their notation.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::lesson::Lesson;
+use faultscope_protocol::crdt::{Command, DataType, Item, Params, REPLICAS, Replica, Value};
+
+const YJS: usize = 0;
+const AUTOMERGE: usize = 1;
+const LORO: usize = 2;
+
+struct Row {
+    name: String,
+    history: String,
+    /// The reads of each library, or its name and version in the header.
+    results: Vec<String>,
+}
+
+/// Returns the header and the rows of a recording.
+fn recording(name: &str) -> (Row, Vec<Row>) {
+    let path = format!("{}/tests/recordings/{name}.tsv", env!("CARGO_MANIFEST_DIR"));
+    let text = std::fs::read_to_string(path).expect("the recording should be readable");
+    let mut rows = text.lines().map(|line| {
+        let mut cells = Vec::from_iter(line.split('\t').map(str::to_owned));
+        Row { name: cells.remove(0), history: cells.remove(0), results: cells }
+    });
+    (rows.next().expect("there should be a header"), rows.collect())
+}
+
+fn named<'a>(rows: &'a [Row], name: &str) -> Vec<&'a Row> {
+    let rows = Vec::from_iter(rows.iter().filter(|row| row.name == name));
+    assert!(!rows.is_empty(), "{name} was not recorded");
+    rows
+}
+
+/// Translates an edit. A set stands for the presence of a map's key, and text for a list.
+fn commands(edit: &str, value: &Value) -> Vec<Command> {
+    let number = |word: &str| word.parse::<u8>().expect("the argument should be a number");
+    let insert = |index, text: &str| Command::Insert { index, character: text.as_bytes()[0].into() };
+    match (&Vec::from_iter(edit.split('.'))[..], value) {
+        (["set", _], Value::Set(_)) => vec![Command::Add(Item::Milk)],
+        (["unset"], _) => vec![Command::Remove(Item::Milk)],
+        (["set", value], _) => vec![Command::Set(number(value).into())],
+        (["increment"], _) => vec![Command::Increment],
+        (["decrement"], _) => vec![Command::Decrement],
+        (["insert", index, text], _) => vec![insert(number(index), text)],
+        (["delete", index], _) => vec![Command::Delete { index: number(index) }],
+        (["push", item], Value::Text(text)) => vec![insert(text.len() as u8, item)],
+        (["move", from, to], Value::Text(text)) => {
+            vec![Command::Delete { index: number(from) }, insert(number(to), &text[number(from).into()..])]
+        }
+        _ => panic!("the lab has no counterpart of {edit}"),
+    }
+}
+
+fn read(value: Value) -> String {
+    let text = match value {
+        Value::Set(items) => "+".repeat(items.len()),
+        Value::Counter(count) => count.to_string(),
+        Value::Register(mut values) => {
+            values.sort_unstable();
+            Vec::from_iter(values.iter().map(u32::to_string)).join(",")
+        }
+        Value::Text(text) => text,
+    };
+    if text.is_empty() { "-".to_owned() } else { text }
+}
+
+/// Returns the reads of a history, or `None` if an edit is refused.
+fn play(data_type: DataType, history: &str) -> Option<String> {
+    let params = Params::new(data_type);
+    let (mut ids, mut replicas) = (REPLICAS, REPLICAS.map(|_| Replica::new(data_type)));
+    let index = |node: &str| usize::from(node.as_bytes()[1] - b'1');
+    let mut reads = Vec::new();
+    for step in history.split(' ') {
+        let (at, mut replica) = (index(step), replicas[index(step)].clone());
+        match step[2..].split_at(1) {
+            ("?", _) => reads.push(read(replica.state.value())),
+            (">", to) => replicas[index(to)].sync_from(&replica, &params),
+            (_, "id.1") => ids[at] = REPLICAS[0],
+            (_, edit) => {
+                for command in commands(edit, &replica.state.value()) {
+                    replica.log.push(replica.state.edit(ids[at], command, 0, &params).ok()?.into());
+                }
+                replicas[at] = replica;
+            }
+        }
+    }
+    Some(reads.join(" "))
+}
+
+#[test]
+fn random_histories_match_automerge_only_with_the_same_semantics() {
+    let (_, rows) = recording("automerge-random");
+    assert_eq!(rows.len(), 100);
+    for (field, same, different) in [
+        ("text", DataType::Text, &[DataType::TextByIndex, DataType::TextByHalving][..]),
+        ("values", DataType::MvRegister, &[DataType::LwwRegister]),
+        ("key", DataType::LwwRegister, &[DataType::MvRegister]),
+        ("counter", DataType::Counter, &[DataType::MaxCounter, DataType::SumCounter]),
+    ] {
+        let mismatch = |data_type| {
+            let differs = |row: &&Row| play(data_type, &row.history).as_ref() != row.results.first();
+            named(&rows, field).into_iter().find(differs).map(|row| &row.history)
+        };
+        assert_eq!(mismatch(same), None, "{same:?}");
+        assert!(different.iter().all(|&data_type| mismatch(data_type).is_some()), "{different:?}");
+    }
+}
+
+#[test]
+fn each_scenario_matches_exactly_these_libraries() {
+    let (_, rows) = recording("crdt-libraries");
+    for (name, data_type, expected) in [
+        ("forwards", DataType::Text, &[AUTOMERGE][..]),
+        ("backwards", DataType::Text, &[AUTOMERGE]),
+        ("backwards-new-id", DataType::Text, &[AUTOMERGE]),
+        ("same-correction", DataType::Text, &[YJS, AUTOMERGE, LORO]),
+        ("move", DataType::Text, &[YJS, AUTOMERGE]),
+        ("two-sets", DataType::LwwRegister, &[YJS, AUTOMERGE, LORO]),
+        ("more-sets", DataType::LwwRegister, &[AUTOMERGE, LORO]),
+        ("shared-id", DataType::LwwRegister, &[YJS]),
+        ("loser", DataType::MvRegister, &[AUTOMERGE]),
+        ("set-delete", DataType::OrSet, &[YJS, AUTOMERGE]),
+        ("set-then-delete", DataType::OrSet, &[AUTOMERGE]),
+        ("unchanged-value", DataType::OrSet, &[YJS]),
+    ] {
+        let matches = |&library: &usize| {
+            named(&rows, name).iter().all(|row| {
+                let is_key_value = |ch: char| data_type == DataType::OrSet && ch.is_ascii_digit();
+                play(data_type, &row.history) == Some(row.results[library].replace(is_key_value, "+"))
+            })
+        };
+        assert_eq!(Vec::from_iter((YJS..=LORO).filter(matches)), expected, "{name}");
+    }
+}
+
+/// How a question's answer follows from a scenario.
+enum Key {
+    /// It is what these libraries read.
+    ReadBy(&'static [usize]),
+    /// It names the libraries that have these reads in every row.
+    WhoReads(&'static str),
+}
+
+/// The scenario of each question, a phrase that identifies the question, and its answer.
+const QUESTIONS: &[(&str, &str, Key)] = &[
+    ("forwards", "also uses RGA", Key::ReadBy(&[AUTOMERGE])),
+    ("backwards", "produce this time", Key::ReadBy(&[AUTOMERGE])),
+    ("same-correction", "the two corrections", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
+    ("move", "both move a", Key::ReadBy(&[YJS, AUTOMERGE])),
+    ("wall-clock", "an hour ahead", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
+    ("loser", "getConflicts", Key::ReadBy(&[AUTOMERGE])),
+    ("more-sets", "Alice's second write", Key::WhoReads("1 1")),
+    ("unrelated-typing", "types in another field", Key::WhoReads("1 1")),
+    ("nested-maps", "each create a map", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
+    ("deleted-map", "deletes a nested map", Key::ReadBy(&[YJS, AUTOMERGE, LORO])),
+    ("overtaking", "overtakes an earlier update", Key::ReadBy(&[YJS])),
+    ("set-delete", "a concurrent deletion", Key::WhoReads("2 2")),
+    ("set-then-delete", "and then deletes it", Key::WhoReads("1 1")),
+    ("unchanged-value", "the value that it already has", Key::WhoReads("1 1")),
+    ("shared-id", "share a replica id", Key::WhoReads("1 2")),
+];
+
+fn is_answer(answer: &str, key: &Key, rows: &[&Row]) -> bool {
+    match *key {
+        Key::ReadBy(libraries) => {
+            let read = answer.replace(" and ", ",").replace("Nothing", "-") + " ";
+            rows.iter().all(|row| libraries.iter().all(|&library| row.results[library].starts_with(&read)))
+        }
+        Key::WhoReads(reads) => ["Yjs", "Automerge", "Loro"].iter().enumerate().all(|(library, name)| {
+            let is_named = answer.contains(name) || answer == "All three";
+            is_named == rows.iter().all(|row| row.results[library] == reads)
+        }),
+    }
+}
+
+#[test]
+fn the_recording_confirms_each_correct_answer_and_refutes_each_wrong_one() {
+    let (header, rows) = recording("crdt-libraries");
+    let lab = &faultscope_labs::crdt::LAB;
+    let mut questions = Vec::new();
+    for source in lab.lessons {
+        let lesson = Lesson::parse(source.text).expect("the lesson should parse");
+        questions.extend(lesson.steps.into_iter().filter_map(|step| Some((source.id, step.question?))));
+    }
+    for (name, phrase, key) in QUESTIONS {
+        let found = questions.iter().find(|(_, question)| question.text.get(Lang::En).contains(phrase));
+        let (lesson, question) = found.unwrap_or_else(|| panic!("no question contains {phrase:?}"));
+        for option in &question.options {
+            let answer = option.text.get(Lang::En);
+            assert_eq!(is_answer(answer, key, &named(&rows, name)), option.is_correct, "{name}: {answer}");
+        }
+        let mut claims = lab.claims.iter().filter(|claim| claim.shown_by == *lesson);
+        let is_cited =
+            claims.any(|claim| header.results.iter().all(|version| claim.source.contains(version)));
+        assert!(is_cited, "{lesson} should cite the recorded versions");
+    }
+}

@@ -1,0 +1,83 @@
+# How this lab compares with the products that it names. See "Naming a product" in docs/adding-a-lab.md.
+
+- items: [lesson vector-clocks]
+  product: vectorclock 0.0.0 (npm)
+  behavior: >-
+    `compare` returns 0 for both equal and concurrent clocks. Sorting with it leaves `{a:2}` before `{a:1}` if `{b:1}`
+    lies between them.
+  sources: [measured, findings/vectorclock-sort-puts-stale-version-first.sh]
+  model: A comparison has four results, and a missing entry counts as zero.
+  tests: [labs/clocks/logical.rs::comparison_has_four_results_and_missing_entries_are_zero]
+  difference: The lesson asks about this sort, but does not run it.
+
+- items: [lesson vector-clocks]
+  product: vectorclock 0.5.3 (PyPI)
+  behavior: Its tie-break is cyclic, so any of three versions can win, depending on the order of arrival.
+  sources: [measured, findings/python-vectorclock-tie-break-is-cyclic.sh]
+  model: The total order of timestamps is transitive and respects causality.
+  tests: [labs/clocks/logical.rs::tie_break_is_transitive_and_respects_causality]
+  difference: No variant has a cyclic tie-break.
+
+- items: [setting future, setting max_offset_us, lesson timestamps-from-the-future]
+  product: Actual Budget (@actual-app/crdt 3.1.3)
+  behavior: >-
+    A timestamp more than 5 minutes ahead is an error, even the device's own. After one event stamped an hour ahead,
+    correcting the clock causes errors for 55 minutes.
+  sources: [measured]
+  model: Does the same with `future=refuse` and a maximum offset of 5 minutes.
+  tests: [labs/clocks/logical.rs::an_event_an_hour_ahead_causes_errors_for_55_minutes]
+  difference: The maximum offset is 500 ms by default, and 50 ms in the lesson.
+
+- items: [setting future, lesson timestamps-from-the-future]
+  product: TinyBase 10.0.1
+  behavior: >-
+    Peers silently ignore changes stamped more than 5 minutes ahead, including those made after the writer's clock was
+    corrected. A full merge recovers them once they are within the limit. If the writer restarts before then,
+    it rejects its own file, and saving overwrites it.
+  sources: [measured, findings/tinybase-clock-correction-erases-saved-data.sh]
+  model: With `future=ignore`, the sender keeps issuing such timestamps, and receivers drop its messages.
+  tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
+  difference: A process stores only its clock, so it has no data to lose in a restart.
+
+- items: [setting future, lesson timestamps-from-the-future]
+  product: hlcpy 0.0.2
+  behavior: It accepts a timestamp that is an hour ahead, and later events keep that time.
+  sources: [measured]
+  model: Does the same with `future=accept`, the default.
+  tests: [labs/clocks/logical.rs::correcting_a_fast_clock_does_not_undo_its_timestamps]
+  difference: Hybrid time is in milliseconds, not nanoseconds.
+
+- items: [setting max_counter, setting overflow]
+  product: Actual Budget (@actual-app/crdt 3.1.3), hlcpy 0.0.2 and TinyBase 10.0.1
+  behavior: >-
+    Actual and hlcpy raise an error when the counter would exceed 65,535. TinyBase's 24-bit counter carries into the time.
+  sources: [measured]
+  model: A full counter either carries or refuses the event, according to `overflow`.
+  tests: [labs/clocks/logical.rs::a_full_counter_carries_or_is_refused]
+  difference: The counter has at most 16 bits.
+
+- items: [variant ntp, setting step_threshold_us, setting panic_threshold_s, lesson clock-synchronization]
+  product: NTP version 4, as specified in RFC 5905
+  behavior: >-
+    A client estimates its offset from four timestamps. It slews its clock for an offset below 125 ms, steps it for a
+    larger one, and should exit beyond 1,000 s. Not verified against a daemon.
+  sources: [https://www.rfc-editor.org/rfc/rfc5905.html]
+  model: Uses the same estimate, and slews at 500 ppm, steps or refuses according to the two thresholds.
+  tests:
+    - labs/clocks/ntp.rs::the_offset_decides_between_slewing_stepping_and_refusing
+    - labs/clocks/ntp.rs::unequal_latencies_leave_an_error_that_more_samples_do_not_remove
+  difference: >-
+    A client acts on every sample from one server, with no clock filter, frequency correction or 900 s wait before a
+    step. Beyond the panic threshold, it refuses the sample and keeps running.
+
+- items: [variant commit-wait, lesson commit-wait]
+  product: Google Spanner, as published in 2012
+  behavior: >-
+    A commit timestamp is at least `TT.now().latest`, and the write stays hidden until `TT.after` holds for it (§4.1.2).
+    ε varies from about 1 to 7 ms between synchronisations (§3). Not verified against the service.
+  sources: [https://research.google.com/archive/spanner-osdi2012.pdf]
+  model: Two servers apply both rules, with ε = 4 ms by default.
+  tests: [labs/clocks/commit_wait.rs::post_at_108_is_followed_by_101_without_the_wait_and_109_with_it]
+  difference: >-
+    ε is constant, and a server runs one transaction at a time. There are no reads, no two-phase commit, and no Paxos
+    round for the wait to overlap.

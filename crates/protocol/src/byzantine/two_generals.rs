@@ -1,0 +1,191 @@
+//! An attempt at the two generals problem, which Gray states in *Notes on Data Base Operating Systems* (1978).
+//!
+//! The first general sends a plan, and the two take turns to acknowledge the previous message. At an agreed time,
+//! each attacks if he has received every message meant for him. Losing the last message makes its sender attack alone.
+//!
+//! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
+
+use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use serde::Serialize;
+
+faultscope_core::rules! {
+    /// The rule for attacking. Without it, a general attacks if he knows the plan.
+    switchable { AwaitAll = "await-all", }
+    descriptive {}
+}
+
+/// Returns the sender of a round's message number `index`, where the plan is 0.
+pub const fn sender(index: u8) -> NodeId {
+    NodeId::server(1 + index as u16 % 2)
+}
+
+/// The parameters of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// The number of messages that follow the plan, below 255.
+    pub acknowledgements: u8,
+    /// The time that the schedule allows for each message.
+    pub slot_us: u64,
+}
+
+/// The number of slots between an attack and the next plan.
+const IDLE_SLOTS: u64 = 2;
+
+/// A message between the generals.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Message {
+    /// Proposes to attack at the end of a round.
+    Plan {
+        /// The round, from 1.
+        round: u64,
+    },
+    /// Acknowledges the previous message.
+    Ack {
+        /// The round, from 1.
+        round: u64,
+        /// The acknowledgement's number, from 1.
+        index: u8,
+    },
+}
+
+impl Message {
+    /// Returns the round and the message's index in it, which is 0 for the plan.
+    pub const fn position(&self) -> (u64, u8) {
+        match *self {
+            Self::Plan { round } => (round, 0),
+            Self::Ack { round, index } => (round, index),
+        }
+    }
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        if self.is_reply() { "Ack" } else { "Plan" }
+    }
+
+    fn is_reply(&self) -> bool {
+        matches!(self, Self::Ack { .. })
+    }
+}
+
+/// A general's timers.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// The first general sends the plan.
+    Plan,
+    /// The round ends, one slot after its last message is due.
+    AttackTime,
+}
+
+impl faultscope_core::Timer for Timer {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Plan => "plan",
+            Self::AttackTime => "attack time",
+        }
+    }
+}
+
+/// A trace event.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Note {
+    /// A general reached the time of the attack.
+    Decided {
+        /// The round, from 1.
+        round: u64,
+        /// Whether he attacks.
+        attacks: bool,
+    },
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        "decided"
+    }
+
+    fn rules(&self) -> CitedRules {
+        cite![Rule::AwaitAll]
+    }
+
+    fn is_decision(&self) -> bool {
+        true
+    }
+}
+
+/// The state of a general.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct General {
+    /// The current round, from 1.
+    pub round: u64,
+    /// How many messages of this round he has sent or received.
+    pub exchanged: u8,
+    /// Whether he attacked in the round that has ended, until the next exchange starts.
+    pub attacked: Option<bool>,
+}
+
+impl General {
+    fn start_round(&mut self, fx: &mut Effects<'_, Self>) {
+        let (now_us, slot_us) = (fx.now_us(), fx.params().slot_us.max(1));
+        let round_us = (IDLE_SLOTS + u64::from(fx.params().acknowledgements) + 2) * slot_us;
+        self.round = self.round.max(now_us / round_us) + 1;
+        self.exchanged = 0;
+        fx.set_timer(Timer::AttackTime, self.round.saturating_mul(round_us) - now_us);
+        if fx.id() == sender(0) {
+            fx.set_timer(Timer::Plan, IDLE_SLOTS * slot_us);
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: &Message, fx: &mut Effects<'_, Self>) {
+        if message.position() != (self.round, self.exchanged) {
+            return;
+        }
+        self.count_message();
+        if self.exchanged <= fx.params().acknowledgements {
+            fx.send(from, Message::Ack { round: self.round, index: self.exchanged });
+            self.count_message();
+        }
+    }
+
+    fn count_message(&mut self) {
+        self.exchanged += 1;
+        self.attacked = None;
+    }
+
+    fn decide(&mut self, fx: &mut Effects<'_, Self>) {
+        let awaits_all = fx.params().without.is_enabled(Rule::AwaitAll as u8);
+        let attacks = self.exchanged > if awaits_all { fx.params().acknowledgements } else { 0 };
+        self.attacked = Some(attacks);
+        fx.note(Note::Decided { round: self.round, attacks });
+        self.start_round(fx);
+    }
+}
+
+impl Protocol for General {
+    type Message = Message;
+    type Timer = Timer;
+    type Command = Uninhabited;
+    type Reply = Uninhabited;
+    type Note = Note;
+    type Params = Params;
+    type Stable = ();
+
+    fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
+        let mut general = Self::default();
+        general.start_round(fx);
+        general
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match input {
+            Input::Timer(Timer::Plan) => {
+                fx.send(sender(1), Message::Plan { round: self.round });
+                self.count_message();
+            }
+            Input::Timer(Timer::AttackTime) => self.decide(fx),
+            Input::Message { from, body } => self.on_message(from, &body, fx),
+            Input::Command { body, .. } => match body {},
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! TrueTime and commit wait, after Corbett et al., *Spanner* (2012), §3 and §4.1.2.
+//!
+//! The first server writes posts. A user who sees one writes a comment on the second server. The user passes on no
+//! timestamp, so only the servers' clocks can order the two transactions.
+//!
+//! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
+
+use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use serde::Serialize;
+
+faultscope_core::rules! {
+    /// The two rules that together give external consistency.
+    switchable { Start = "start", CommitWait = "commit-wait", }
+    descriptive {}
+}
+
+/// The server that stores posts.
+pub const POST_SERVER: NodeId = NodeId::server(1);
+/// The server that stores comments.
+pub const COMMENT_SERVER: NodeId = NodeId::server(2);
+
+/// The shortest time between two readings of the clock during a wait, so that a faulty clock causes no busy loop.
+const MIN_WAIT_US: u64 = 100;
+
+/// Converts a time to a signed one, capped so that a sum of eight cannot overflow.
+pub fn signed_us(time_us: u64) -> i64 {
+    time_us.min(1 << 59) as i64
+}
+
+/// The parameters of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Params {
+    /// The disabled rules.
+    pub without: DisabledRules,
+    /// ε, the bound that TrueTime assumes on a clock's error.
+    pub uncertainty_us: u64,
+    /// How far the clock of [`POST_SERVER`] is ahead, in addition to any clock fault.
+    pub ahead_us: u64,
+    /// How far the clock of [`COMMENT_SERVER`] is behind, in addition to any clock fault.
+    pub behind_us: u64,
+    /// The time between two posts.
+    pub post_interval_us: u64,
+}
+
+impl Params {
+    /// Returns `TT.now()` on `server` when the simulator's clock for it reads `wall_us`.
+    pub fn true_time(&self, server: NodeId, wall_us: u64) -> Interval {
+        let offset_us =
+            if server == POST_SERVER { signed_us(self.ahead_us) } else { -signed_us(self.behind_us) };
+        let (clock_us, uncertainty_us) = (signed_us(wall_us) + offset_us, signed_us(self.uncertainty_us));
+        Interval { earliest_us: clock_us - uncertainty_us, latest_us: clock_us + uncertainty_us }
+    }
+}
+
+/// A closed interval that contains the true time, provided that the clock is within ε of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Interval {
+    /// The clock's reading minus ε, which may be negative early in a run.
+    pub earliest_us: i64,
+    /// The clock's reading plus ε.
+    pub latest_us: i64,
+}
+
+impl Interval {
+    /// Returns the clock's reading.
+    pub const fn clock_us(self) -> i64 {
+        self.earliest_us.midpoint(self.latest_us)
+    }
+}
+
+/// A message between the servers.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Message {
+    /// A user has seen a post and comments on it.
+    PostSeen {
+        /// The post's number, from 1 since its server started.
+        post: u64,
+    },
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        "PostSeen"
+    }
+
+    fn is_reply(&self) -> bool {
+        false
+    }
+}
+
+/// A server's timers.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// The next post is due.
+    Post,
+    /// The timestamp of the waiting transaction should have passed.
+    CommitWait,
+}
+
+impl faultscope_core::Timer for Timer {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Post => "post",
+            Self::CommitWait => "commit wait",
+        }
+    }
+}
+
+/// A trace event.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Note {
+    /// A transaction started and got its timestamp.
+    Started {
+        /// The result of `TT.now()`.
+        interval: Interval,
+        /// The commit timestamp.
+        timestamp_us: i64,
+    },
+    /// A transaction's write became visible.
+    Committed {
+        /// The commit timestamp.
+        timestamp_us: i64,
+    },
+    /// A write was rejected, because the previous transaction is still waiting.
+    Rejected,
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Started { .. } => "started",
+            Self::Committed { .. } => "committed",
+            Self::Rejected => "rejected",
+        }
+    }
+
+    fn rules(&self) -> CitedRules {
+        match self {
+            Self::Started { .. } => cite![Rule::Start],
+            Self::Committed { .. } | Self::Rejected => cite![Rule::CommitWait],
+        }
+    }
+
+    fn is_decision(&self) -> bool {
+        matches!(self, Self::Committed { .. })
+    }
+}
+
+/// The state of a server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Server {
+    /// The timestamp of the latest transaction since the server started.
+    pub timestamp_us: Option<i64>,
+    /// Whether that transaction is in its commit wait.
+    pub is_waiting: bool,
+    /// The number of transactions committed since the server started.
+    pub commits: u64,
+}
+
+impl Server {
+    fn start(&mut self, fx: &mut Effects<'_, Self>) {
+        if self.is_waiting {
+            return fx.note(Note::Rejected);
+        }
+        let interval = fx.params().true_time(fx.id(), fx.now_us());
+        let uses_latest = fx.params().without.is_enabled(Rule::Start as u8);
+        let timestamp_us = if uses_latest { interval.latest_us } else { interval.clock_us() };
+        self.timestamp_us = Some(timestamp_us);
+        self.is_waiting = true;
+        fx.note(Note::Started { interval, timestamp_us });
+        self.try_commit(fx);
+    }
+
+    /// Commits once `TT.after(timestamp)` holds. The timer alone does not prove that, as the clock may have been
+    /// set back.
+    fn try_commit(&mut self, fx: &mut Effects<'_, Self>) {
+        let Some(timestamp_us) = self.timestamp_us.filter(|_| self.is_waiting) else { return };
+        let earliest_us = fx.params().true_time(fx.id(), fx.now_us()).earliest_us;
+        if earliest_us <= timestamp_us && fx.params().without.is_enabled(Rule::CommitWait as u8) {
+            return fx
+                .set_timer(Timer::CommitWait, (timestamp_us.abs_diff(earliest_us) + 1).max(MIN_WAIT_US));
+        }
+        self.is_waiting = false;
+        self.commits += 1;
+        fx.note(Note::Committed { timestamp_us });
+        if fx.id() == POST_SERVER {
+            fx.send(COMMENT_SERVER, Message::PostSeen { post: self.commits });
+        }
+    }
+}
+
+impl Protocol for Server {
+    type Message = Message;
+    type Timer = Timer;
+    type Command = Uninhabited;
+    type Reply = Uninhabited;
+    type Note = Note;
+    type Params = Params;
+    type Stable = ();
+
+    fn boot((): (), fx: &mut Effects<'_, Self>) -> Self {
+        if fx.id() == POST_SERVER {
+            fx.set_timer(Timer::Post, fx.params().post_interval_us);
+        }
+        Self::default()
+    }
+
+    fn handle(&mut self, input: Input<Self>, fx: &mut Effects<'_, Self>) {
+        match input {
+            Input::Timer(Timer::Post) => {
+                fx.set_timer(Timer::Post, fx.params().post_interval_us);
+                self.start(fx);
+            }
+            Input::Timer(Timer::CommitWait) => self.try_commit(fx),
+            Input::Message { body: Message::PostSeen { .. }, .. } => self.start(fx),
+            Input::Command { body, .. } => match body {},
+        }
+    }
+}

@@ -1,0 +1,273 @@
+//! Messages, timers, commands and notes.
+
+use faultscope_core::{CitedRules, NodeId, Outcome, cite};
+use serde::Serialize;
+
+use super::params::{Guarantee, Key, Rule, Versions};
+
+/// One version of a key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Write {
+    /// The key.
+    pub key: Key,
+    /// The version, which is also the value.
+    pub version: u32,
+    /// The versions that a replica must apply first.
+    pub dependencies: Versions,
+}
+
+/// What a client asks of the store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Operation {
+    /// Reads all keys, with the given guarantee or else that of the run.
+    Read(Option<Guarantee>),
+    /// Writes the next version of a key.
+    Write(Key),
+}
+
+/// A message to or from a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Message {
+    /// Asks for all keys.
+    Read {
+        /// The number of the request in its session.
+        request: u64,
+        /// How often the client has sent the request before.
+        attempt: u8,
+        /// The guarantee of the read.
+        guarantee: Guarantee,
+        /// The versions that the replica must have.
+        required: Versions,
+    },
+    /// Asks a replica to accept a write.
+    Write {
+        /// The number of the request in its session.
+        request: u64,
+        /// How often the client has sent the request before.
+        attempt: u8,
+        /// The write.
+        write: Write,
+    },
+    /// Answers a read.
+    Value {
+        /// The number of the request in its session.
+        request: u64,
+        /// The value of each key.
+        versions: Versions,
+    },
+    /// Acknowledges a durable write.
+    Written {
+        /// The number of the request in its session.
+        request: u64,
+    },
+    /// Refuses a request that the replica cannot serve yet.
+    Behind {
+        /// The number of the request in its session.
+        request: u64,
+    },
+    /// Asks a peer for one logged write.
+    Fetch {
+        /// The key.
+        key: Key,
+        /// The version, which is also the value.
+        version: u32,
+    },
+    /// Carries one write to a peer.
+    Replicate {
+        /// The write.
+        write: Write,
+    },
+    /// Asks a peer for everything that it has applied.
+    Pull {
+        /// The clock of the pulling replica when it asked.
+        asked_us: u64,
+    },
+    /// Answers a pull.
+    Snapshot {
+        /// The clock of the pulling replica when it asked.
+        asked_us: u64,
+        /// The value of each key.
+        versions: Versions,
+    },
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Read { .. } => "Read",
+            Self::Write { .. } => "Write",
+            Self::Value { .. } => "Value",
+            Self::Written { .. } => "Written",
+            Self::Behind { .. } => "Behind",
+            Self::Fetch { .. } => "Fetch",
+            Self::Replicate { .. } => "Replicate",
+            Self::Pull { .. } => "Pull",
+            Self::Snapshot { .. } => "Snapshot",
+        }
+    }
+
+    fn is_reply(&self) -> bool {
+        matches!(
+            self,
+            Self::Value { .. } | Self::Written { .. } | Self::Behind { .. } | Self::Snapshot { .. }
+        )
+    }
+}
+
+/// A node's timers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// A client's next automatic request is due.
+    NextRequest,
+    /// A request was refused, or has had no response.
+    Retry,
+    /// A replica's next round of anti-entropy is due.
+    Pull,
+}
+
+impl faultscope_core::Timer for Timer {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::NextRequest => "next request",
+            Self::Retry => "retry",
+            Self::Pull => "pull",
+        }
+    }
+}
+
+/// A command from the user.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Command {
+    /// Makes a client read or write, after its earlier requests.
+    Request {
+        /// The replica to try first.
+        replica: NodeId,
+        /// The read or write.
+        operation: Operation,
+    },
+    /// Makes a replica fetch one write, if a peer has it in its log.
+    Fetch {
+        /// The key.
+        key: Key,
+        /// The version, which is also the value.
+        version: u32,
+    },
+    /// Makes a replica pull from its peers.
+    Sync,
+}
+
+impl faultscope_core::Command for Command {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Request { .. } => "request",
+            Self::Fetch { .. } => "fetch",
+            Self::Sync => "sync",
+        }
+    }
+}
+
+/// The immediate response to a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Reply {
+    /// The work has started or is queued.
+    Accepted,
+    /// The client's queue is full.
+    Busy,
+    /// The command is for a node of the other role.
+    WrongNode,
+    /// Another client writes that key.
+    NotTheWriter,
+}
+
+impl faultscope_core::Reply for Reply {
+    fn outcome(&self) -> Outcome {
+        if *self == Self::Accepted { Outcome::Ok } else { Outcome::Fail }
+    }
+}
+
+/// A trace event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Note {
+    /// A client started a read.
+    ReadStarted {
+        /// The guarantee of the read.
+        guarantee: Guarantee,
+    },
+    /// A client completed a read.
+    ReadDone {
+        /// The guarantee of the read.
+        guarantee: Guarantee,
+        /// The value of each key.
+        versions: Versions,
+    },
+    /// A client started a write.
+    WriteStarted {
+        /// The key.
+        key: Key,
+        /// The version, which is also the value.
+        version: u32,
+    },
+    /// A client completed a write.
+    WriteDone {
+        /// The key.
+        key: Key,
+        /// The version, which is also the value.
+        version: u32,
+    },
+    /// A replica lacked versions that a read requires.
+    ReadRefused {
+        /// The value of each key.
+        versions: Versions,
+        /// The versions that the replica must have.
+        required: Versions,
+    },
+    /// A replica lacked the dependencies of a client's write.
+    WriteRefused {
+        /// The value of each key.
+        versions: Versions,
+        /// The versions that the replica must have.
+        required: Versions,
+    },
+    /// A replica had not pulled from all peers within the staleness bound.
+    TooStale,
+    /// A replica received a write before its dependencies.
+    HeldBack {
+        /// The write.
+        write: Write,
+    },
+    /// A replica applied one or more writes.
+    Applied {
+        /// The value of each key.
+        versions: Versions,
+    },
+}
+
+impl faultscope_core::Note for Note {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::ReadStarted { .. } => "read started",
+            Self::ReadDone { .. } => "read done",
+            Self::WriteStarted { .. } => "write started",
+            Self::WriteDone { .. } => "write done",
+            Self::ReadRefused { .. } => "read refused",
+            Self::WriteRefused { .. } => "write refused",
+            Self::TooStale => "too stale",
+            Self::HeldBack { .. } => "held back",
+            Self::Applied { .. } => "applied",
+        }
+    }
+
+    fn rules(&self) -> CitedRules {
+        match self {
+            Self::ReadRefused { .. } => cite![Rule::ReadYourWrites, Rule::MonotonicReads],
+            Self::WriteRefused { .. } => cite![Rule::MonotonicWrites, Rule::WritesFollowReads],
+            Self::TooStale => cite![Rule::CheckFreshness],
+            Self::HeldBack { .. } => cite![Rule::CheckDependencies],
+            _ => CitedRules::NONE,
+        }
+    }
+
+    fn is_decision(&self) -> bool {
+        matches!(self, Self::WriteDone { .. })
+    }
+}

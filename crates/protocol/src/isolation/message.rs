@@ -1,0 +1,120 @@
+//! Messages, timers, commands and replies.
+
+use faultscope_core::Outcome;
+use serde::Serialize;
+use strum::IntoStaticStr;
+
+use super::statement::{Response, Statement, TxnId};
+
+/// A message between a session and the database.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+pub enum Message {
+    /// Runs a statement. It is sent until it has a result, and executed once.
+    Query {
+        /// The transaction.
+        txn: TxnId,
+        /// The statement's position in the transaction, starting at 0.
+        index: u16,
+        /// The statement.
+        statement: Statement,
+    },
+    /// Responds to a query.
+    Result {
+        /// The transaction.
+        txn: TxnId,
+        /// The index of the query.
+        index: u16,
+        /// The result, or that there is none yet.
+        response: Response,
+    },
+    /// Rejects a superseded query: a late duplicate, or one from a session that restarted and reuses an id.
+    Stale {
+        /// The rejected id.
+        txn: TxnId,
+        /// The index of the query.
+        index: u16,
+        /// The session's latest transaction.
+        latest: TxnId,
+    },
+    /// Tells a session that its statement is the next operation of the schedule.
+    Turn {
+        /// The statement's position in its transaction.
+        index: u16,
+    },
+}
+
+impl faultscope_core::Message for Message {
+    fn name(&self) -> &'static str {
+        self.into()
+    }
+
+    fn is_reply(&self) -> bool {
+        matches!(self, Self::Result { .. } | Self::Stale { .. })
+    }
+}
+
+/// A timer of a session or the database.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// The next automatic statement is due.
+    Next,
+    /// The session's query has no result yet.
+    Retry,
+    /// The transaction has sent no statement for too long.
+    Idle(TxnId),
+}
+
+impl faultscope_core::Timer for Timer {
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Next => "next statement",
+            Self::Retry => "retry",
+            Self::Idle(_) => "idle timeout",
+        }
+    }
+}
+
+/// A command from the user. While a statement is outstanding, `Next` and `Abort` wait for its result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
+pub enum Command {
+    /// Runs the transaction's next statement.
+    Next,
+    /// Rolls the transaction back.
+    Abort,
+    /// Runs the first statement of a new transaction, if the previous one has ended.
+    Retry,
+    /// For every node: stops automatic statements and idle timeouts.
+    Manual,
+    /// For every node: resumes automatic statements and idle timeouts.
+    Automatic,
+    /// For every node: abandons the open transactions. The database then restores the initial values in a
+    /// transaction of its own, as session 0.
+    Reset,
+}
+
+impl faultscope_core::Command for Command {
+    fn name(&self) -> &'static str {
+        self.into()
+    }
+}
+
+/// The immediate result of a [`Command`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Reply {
+    /// The command was applied or queued.
+    Accepted,
+    /// The node has no such statement to run.
+    Ignored,
+}
+
+impl faultscope_core::Reply for Reply {
+    fn outcome(&self) -> Outcome {
+        match self {
+            Self::Accepted => Outcome::Ok,
+            Self::Ignored => Outcome::Fail,
+        }
+    }
+}

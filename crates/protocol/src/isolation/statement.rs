@@ -1,0 +1,168 @@
+//! Transactions, their statements, and the results of statements.
+
+use std::fmt;
+
+use faultscope_core::NodeId;
+use serde::{Serialize, Serializer};
+use strum::IntoStaticStr;
+
+/// The node that runs the database. Session `k` runs on client `k`.
+pub const DATABASE: NodeId = NodeId::server(1);
+
+/// The primary key of a row. `key as usize` is the row's index in the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
+pub enum Key {
+    /// The first row.
+    X,
+    /// The second row.
+    Y,
+    /// The third row.
+    Z,
+}
+
+impl Key {
+    /// All keys, in table order.
+    pub const ALL: [Self; 3] = [Self::X, Self::Y, Self::Z];
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.into())
+    }
+}
+
+/// Identifies a transaction. The transactions of session 2 are written `T2`, `T2.2`, `T2.3` and so on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct TxnId {
+    /// The session that runs the transaction, starting at 1, or 0 for the database itself.
+    pub session: u16,
+    /// The sequence number within the session, starting at 1.
+    pub number: u32,
+}
+
+impl TxnId {
+    /// Returns the first transaction of `session`.
+    pub const fn first(session: u16) -> Self {
+        Self { session, number: 1 }
+    }
+
+    /// Returns the node of the transaction's session.
+    pub const fn node(self) -> NodeId {
+        if self.session == 0 { DATABASE } else { NodeId::client(self.session) }
+    }
+}
+
+impl fmt::Display for TxnId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.number {
+            1 => write!(f, "T{}", self.session),
+            number => write!(f, "T{}.{number}", self.session),
+        }
+    }
+}
+
+impl Serialize for TxnId {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// An SQL statement. A transaction begins with its first statement.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Statement {
+    /// `SELECT`: reads the given rows.
+    Read(Vec<Key>),
+    /// `UPDATE`: sets a row to a value.
+    Write(Key, i32),
+    /// `COMMIT`.
+    Commit,
+    /// `ROLLBACK`.
+    Abort,
+}
+
+impl Statement {
+    /// Returns the rows that the statement accesses.
+    pub fn keys(&self) -> &[Key] {
+        match self {
+            Self::Read(keys) => keys,
+            Self::Write(key, _) => std::slice::from_ref(key),
+            Self::Commit | Self::Abort => &[],
+        }
+    }
+
+    /// Returns the statement as an operation of `session` in a schedule, such as `w2(x=11)`.
+    pub fn notation(&self, session: u16) -> String {
+        match self {
+            Self::Read(keys) => {
+                let names: Vec<&str> = keys.iter().map(Into::into).collect();
+                format!("r{session}({})", names.join(","))
+            }
+            Self::Write(key, value) => format!("w{session}({key}={value})"),
+            Self::Commit => format!("c{session}"),
+            Self::Abort => format!("a{session}"),
+        }
+    }
+}
+
+/// The reason why a transaction was aborted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AbortReason {
+    /// The session requested it.
+    Rollback,
+    /// A concurrent transaction updated the same row and committed (SQLSTATE 40001).
+    ConcurrentUpdate,
+    /// The transaction was part of a dangerous structure of read-write dependencies (SQLSTATE 40001).
+    Dependencies,
+    /// The transaction was the victim of deadlock detection (SQLSTATE 40P01).
+    Deadlock,
+    /// Wait-die: the transaction would have waited for an older one.
+    WaitDie,
+    /// Wound-wait: an older transaction would have waited for this one.
+    WoundWait,
+    /// The session was idle for too long, or restarted.
+    Disconnected,
+    /// The database crashed.
+    Crash,
+}
+
+/// The database's response to a statement.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Response {
+    /// The statement is waiting for a lock. Another response follows.
+    Waiting,
+    /// The values read, in the order of the statement's keys.
+    Rows(Vec<i32>),
+    /// The row was updated.
+    Updated,
+    /// The transaction committed with this timestamp.
+    Committed(u64),
+    /// The transaction was aborted.
+    Aborted(AbortReason),
+}
+
+impl Response {
+    /// Returns whether the transaction has committed or aborted.
+    pub const fn ends_transaction(&self) -> bool {
+        matches!(self, Self::Committed(_) | Self::Aborted(_))
+    }
+}
+
+/// A version of a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Version {
+    /// The row.
+    pub key: Key,
+    /// The row's value.
+    pub value: i32,
+    /// The position in the row's history. The initial version is 1, and an aborted version's number is reused.
+    pub number: u64,
+    /// The transaction that wrote the version, or `None` for the initial one.
+    pub writer: Option<TxnId>,
+    /// The writer's commit timestamp, which is 0 for the initial version, or `None` while it is uncommitted.
+    pub commit_ts: Option<u64>,
+}

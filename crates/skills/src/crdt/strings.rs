@@ -1,0 +1,3 @@
+//! The strings of `crdt.i18n`.
+
+include!(concat!(env!("OUT_DIR"), "/crdt/crdt.rs"));

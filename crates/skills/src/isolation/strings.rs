@@ -1,0 +1,3 @@
+//! The strings of `isolation.i18n`.
+
+include!(concat!(env!("OUT_DIR"), "/isolation/isolation.rs"));
