@@ -19,7 +19,8 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
     CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
-    CrateRule { folder: "crates/sandbox/", allowed: &["quickjs"] },
+    CrateRule { folder: "crates/wasi/", allowed: &["core"] },
+    CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
     CrateRule { folder: "crates/history/", allowed: &[] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
@@ -28,7 +29,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/history-view/", allowed: &["framework", "history", "i18n", "scene"] },
     CrateRule {
         folder: "crates/labs/",
-        allowed: &["core", "framework", "i18n", "protocol", "sandbox", "scene", "sim"],
+        allowed: &["core", "framework", "history", "i18n", "protocol", "sandbox", "scene", "sim"],
     },
     CrateRule { folder: "crates/practice/", allowed: &["core", "framework", "i18n", "scene", "sim"] },
     CrateRule {

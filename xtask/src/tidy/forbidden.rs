@@ -33,7 +33,7 @@ const TARGET_CFGS: [&str; 4] = [
 
 /// The directories that may use target-specific attributes. The web build omits the list of all labs, which would
 /// load every lab, and runs the sandbox on the browser's WebAssembly engine.
-const TARGET_SPECIFIC_DIRS: [&str; 2] = ["crates/labs/src/", "crates/sandbox/src/"];
+const TARGET_SPECIFIC_DIRS: [&str; 3] = ["crates/labs/src/", "crates/sandbox/src/", "crates/wasi/src/"];
 
 /// The directories whose property ids, evidence, stall reasons and cited rules must all be checked by the compiler.
 const CHECKED_NAME_DIRS: [&str; 2] = ["crates/labs/src/", "crates/protocol/src/"];

@@ -1,0 +1,1 @@
+//! A deterministic host for single-threaded WASI programs.
