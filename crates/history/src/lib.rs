@@ -23,6 +23,7 @@ mod assumption;
 mod check;
 mod model;
 mod read;
+pub mod workload;
 
 pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};

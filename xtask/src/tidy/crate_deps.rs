@@ -21,7 +21,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
     CrateRule { folder: "crates/wasi/", allowed: &["core"] },
     CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
-    CrateRule { folder: "crates/history/", allowed: &[] },
+    CrateRule { folder: "crates/history/", allowed: &["core"] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },

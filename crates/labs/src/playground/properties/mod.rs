@@ -7,9 +7,12 @@ pub(super) mod monotonic;
 use std::hash::Hash;
 use std::sync::Arc;
 
-use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
+use faultscope_core::collections::{PersistentMap, VecMap};
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
+use faultscope_history::workload::counter::{Convergence, CounterChecker};
+use faultscope_history::workload::set::{ReadAnomaly, SetChecker};
+use faultscope_history::workload::unique_ids::IdChecker;
 use faultscope_sim::{
     Action, Evidence, IntoEvidence, Monitor, Observation, Property, PropertyId, PropertyKind, StableHasher,
 };
@@ -37,19 +40,19 @@ pub(super) fn all(challenge: Challenge) -> Vec<Property> {
         Challenge::Echo => vec![eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server())],
         Challenge::UniqueIds => {
             vec![
-                property::UNIQUE.always(PersistentMap::default(), unique),
+                property::UNIQUE.always(IdChecker::default(), unique),
                 eventually(property::RESPONSIVE, AvailabilityGoal::of_each_server()),
             ]
         }
         Challenge::Broadcast => {
             vec![
-                property::INTEGRITY.always(VecSet::new(), integrity),
+                property::INTEGRITY.always(SetChecker::default(), integrity),
                 eventually(property::DELIVERED, BroadcastDeliveryGoal::default()),
             ]
         }
         Challenge::Counter => {
             vec![
-                property::NO_OVERCOUNT.always(0, no_overcount),
+                property::NO_OVERCOUNT.always(CounterChecker::default(), no_overcount),
                 eventually(property::CONVERGES, CounterConvergenceGoal::default()),
             ]
         }
@@ -185,51 +188,65 @@ fn available(had_fault: &mut bool, world: World<'_>, step: Step<'_>) -> Observat
     }
 }
 
-fn unique(issuers: &mut PersistentMap<String, NodeId>, _: World<'_>, step: Step<'_>) -> Observation {
+fn unique(ids: &mut IdChecker<NodeId>, _: World<'_>, step: Step<'_>) -> Observation {
     let Some(Reply { request, answer: Answer::Id(id), .. }) = step.reply() else {
         return Observation::NotApplicable;
     };
-    if let Some(first) = issuers.get(id) {
+    if let Some(first) = &ids.record(id, request.server) {
         return Observation::violated(evidence::Unique {
             node: &request.server,
             first,
             id: &abbreviate(id, 60),
         });
     }
-    issuers.insert(id.clone(), request.server);
     Observation::Held
 }
 
 /// Checks that a read returns only messages that were broadcast, each once.
-fn integrity(broadcast: &mut VecSet<u64>, _: World<'_>, step: Step<'_>) -> Observation {
-    if step.command().is_some_and(|request| request.operation == Operation::Broadcast) {
-        broadcast.extend(step.op.map(message_id));
+fn integrity(set: &mut SetChecker<NodeId>, _: World<'_>, step: Step<'_>) -> Observation {
+    if let (Some(Request { operation: Operation::Broadcast, .. }), Some(op)) = (step.command(), step.op) {
+        set.invoke(message_id(op));
     }
     let Some(Reply { request, answer: Answer::Messages(messages), .. }) = step.reply() else {
         return Observation::NotApplicable;
     };
-    let mut seen = VecSet::new();
-    match messages.iter().find(|message| !broadcast.contains(*message) || !seen.insert(**message)) {
-        Some(message) => Observation::violated(evidence::Integrity { node: &request.server, message }),
+    match &set.check_read(messages) {
+        Some(ReadAnomaly::Unexpected(message) | ReadAnomaly::Duplicate(message)) => {
+            Observation::violated(evidence::Integrity { node: &request.server, message })
+        }
         None => Observation::Held,
     }
 }
 
-/// Checks that a read does not exceed the sum of the additions that may have happened.
-fn no_overcount(max: &mut u64, _: World<'_>, step: Step<'_>) -> Observation {
-    if let Some(Operation::Add { delta }) = step.command().map(|request| request.operation) {
-        *max += delta;
+/// Records the invocation or completion of an addition. Returns whether the step invokes one.
+fn record_addition(counter: &mut CounterChecker, step: Step<'_>) -> bool {
+    if let (Some(Request { operation: Operation::Add { delta }, .. }), Some(op)) = (step.command(), step.op) {
+        counter.invoke(message_id(op), i64::try_from(*delta).unwrap_or(i64::MAX));
+        return true;
     }
-    let Some(reply) = step.reply() else { return Observation::NotApplicable };
-    match (reply.request.operation, &reply.answer) {
-        (Operation::Add { delta }, _) if reply.outcome() == Outcome::Fail => *max -= delta,
-        (_, Answer::Value(value)) if value > max => {
-            return Observation::violated(evidence::NoOvercount { node: &reply.request.server, value, max });
-        }
-        (_, Answer::Value(_)) => return Observation::Held,
+    match step.reply().map(|reply| (reply.outcome(), reply.msg_id)) {
+        Some((Outcome::Ok, id)) => counter.acknowledge(id),
+        Some((Outcome::Fail, id)) => counter.fail(id),
         _ => {}
     }
-    Observation::NotApplicable
+    false
+}
+
+/// Checks that a read does not exceed the sum of the additions that may have happened.
+fn no_overcount(counter: &mut CounterChecker, _: World<'_>, step: Step<'_>) -> Observation {
+    record_addition(counter, step);
+    let Some(Reply { request, answer: Answer::Value(value), .. }) = step.reply() else {
+        return Observation::NotApplicable;
+    };
+    let bounds = counter.bounds();
+    if bounds.contains(&i128::from(*value)) {
+        return Observation::Held;
+    }
+    Observation::violated(evidence::NoOvercount {
+        node: &request.server,
+        value,
+        max: &bounds.end().to_string(),
+    })
 }
 
 /// Checks that all servers name the same leader for a term. Keeps each term's leader and who first named it.
@@ -364,8 +381,7 @@ impl Goal for AvailabilityGoal {
 /// The goal that every server's latest read has every acknowledged message.
 #[derive(Clone, Default, Hash)]
 struct BroadcastDeliveryGoal {
-    /// Each acknowledged message and the server that acknowledged it.
-    acknowledged: VecMap<u64, NodeId>,
+    set: SetChecker<NodeId>,
     reads: VecMap<NodeId, Arc<[u64]>>,
 }
 
@@ -377,7 +393,7 @@ impl Goal for BroadcastDeliveryGoal {
     fn record(&mut self, step: Step<'_>) -> bool {
         let Some(Reply { request, msg_id, answer, .. }) = step.reply() else { return false };
         match answer {
-            Answer::Done => drop(self.acknowledged.insert(*msg_id, request.server)),
+            Answer::Done => self.set.acknowledge(*msg_id, request.server),
             Answer::Messages(messages) => drop(self.reads.insert(request.server, messages.clone())),
             _ => {}
         }
@@ -385,13 +401,17 @@ impl Goal for BroadcastDeliveryGoal {
     }
 
     fn obligation(&self, world: World<'_>) -> Option<Evidence> {
-        let missing = self.acknowledged.iter().find_map(|(message, origin)| {
-            let lacks = |id: &NodeId| self.reads.get(id).is_none_or(|read| !read.contains(message));
-            let node = world.servers().map(|server| server.id).find(lacks)?;
-            Some(evidence::Delivered { node: &node, message, origin }.into_evidence())
-        });
+        let first_missing = |node: NodeId| {
+            let (message, origin) =
+                self.set.missing(self.reads.get(&node).map_or(&[], |read| read)).next()?;
+            Some((message, node, origin))
+        };
+        let missing = world.servers().filter_map(|server| first_missing(server.id)).min();
+        let missing = missing
+            .as_ref()
+            .map(|(message, node, origin)| evidence::Delivered { node, message, origin }.into_evidence());
         // Without a single acknowledgement, nothing has been shown to work.
-        missing.or(self.acknowledged.is_empty().then(Evidence::default))
+        missing.or((!self.set.has_acknowledged()).then(Evidence::default))
     }
 }
 
@@ -399,21 +419,8 @@ impl Goal for BroadcastDeliveryGoal {
 /// with an unknown outcome.
 #[derive(Clone, Default, Hash)]
 struct CounterConvergenceGoal {
-    acknowledged: u64,
-    /// The additions that are pending or have an unknown outcome, by `msg_id`.
-    uncertain: VecMap<u64, u64>,
+    counter: CounterChecker,
     reads: VecMap<NodeId, u64>,
-}
-
-impl CounterConvergenceGoal {
-    fn is_possible(&self, value: u64) -> bool {
-        let mut sums = VecSet::new();
-        sums.insert(self.acknowledged);
-        for delta in self.uncertain.values() {
-            sums.extend(sums.iter().map(|sum| sum + delta).collect::<Vec<_>>());
-        }
-        sums.contains(&value)
-    }
 }
 
 impl Goal for CounterConvergenceGoal {
@@ -422,31 +429,25 @@ impl Goal for CounterConvergenceGoal {
     }
 
     fn record(&mut self, step: Step<'_>) -> bool {
-        if let (Some(Operation::Add { delta }), Some(op)) =
-            (step.command().map(|request| request.operation), step.op)
-        {
-            self.uncertain.insert(message_id(op), delta);
-            return true;
+        if let Some(Reply { request, answer: Answer::Value(value), .. }) = step.reply() {
+            self.reads.insert(request.server, *value);
         }
-        let Some(reply) = step.reply() else { return false };
-        match (reply.outcome(), &reply.answer) {
-            (_, Answer::Value(value)) => drop(self.reads.insert(reply.request.server, *value)),
-            (Outcome::Ok, _) => self.acknowledged += self.uncertain.remove(&reply.msg_id).unwrap_or(0),
-            (Outcome::Fail, _) => drop(self.uncertain.remove(&reply.msg_id)),
-            (Outcome::Info, _) => {}
-        }
-        false
+        record_addition(&mut self.counter, step)
     }
 
     fn obligation(&self, world: World<'_>) -> Option<Evidence> {
         let read = |id: NodeId| self.reads.get(&id).copied();
-        let first = self.reads.values().next().copied();
-        let is_met = world.servers().all(|server| read(server.id) == first)
-            && first.is_some_and(|value| self.is_possible(value));
+        let values: Option<Vec<i128>> =
+            world.servers().map(|server| read(server.id).map(i128::from)).collect();
+        let is_met =
+            values.is_some_and(|values| self.counter.check_final_reads(&values) == Convergence::Converged);
         let describe =
             |id| format!("{id}: {}", read(id).map_or_else(|| "?".to_owned(), |value| value.to_string()));
         let reads = || world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
-        (!is_met).then(|| evidence::Converges { reads: &reads(), sum: &self.acknowledged }.into_evidence())
+        (!is_met).then(|| {
+            evidence::Converges { reads: &reads(), sum: &self.counter.acknowledged_sum().to_string() }
+                .into_evidence()
+        })
     }
 }
 

@@ -2,6 +2,7 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Environment, Input, NodeId};
+use faultscope_history::workload::echo::is_echoed;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -113,7 +114,7 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, servers: &[NodeId
         return None;
     }
     match operation {
-        Operation::Echo => (reply["echo"] == echo_text(msg_id)).then_some(Answer::Done),
+        Operation::Echo => is_echoed(&*echo_text(msg_id), reply["echo"].as_str()).then_some(Answer::Done),
         Operation::Generate | Operation::GenerateAfterRestart => {
             (!reply["id"].is_null()).then(|| Answer::Id(reply["id"].to_string()))
         }

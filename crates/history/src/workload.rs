@@ -1,0 +1,9 @@
+//! The checkers of [Maelstrom's workloads](https://github.com/jepsen-io/maelstrom/blob/main/doc/workloads.md).
+//!
+//! They take operations one at a time, in real-time order, and know neither files nor the simulator. The playground's
+//! monitors and the checker of stored runs both call them.
+
+pub mod counter;
+pub mod echo;
+pub mod set;
+pub mod unique_ids;
