@@ -1,0 +1,11 @@
+// Echo solves challenge 1: it returns each request's payload.
+package main
+
+import "examples/node"
+
+func main() {
+	node.Handle("echo", func(_ string, request struct{ Echo any }) (node.Body, error) {
+		return node.Body{"echo": request.Echo}, nil
+	})
+	node.Run()
+}
