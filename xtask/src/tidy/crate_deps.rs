@@ -19,7 +19,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
     CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },
-    CrateRule { folder: "crates/wasi/", allowed: &["core"] },
+    CrateRule { folder: "crates/wasi/", allowed: &[] },
     CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
     CrateRule { folder: "crates/history/", allowed: &["core"] },
     CrateRule { folder: "crates/protocol/", allowed: &["core"] },

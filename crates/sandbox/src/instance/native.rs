@@ -12,11 +12,10 @@ pub(crate) use interpreted::Instance;
 
 #[cfg(feature = "wasmtime")]
 mod either {
+    use faultscope_wasi::engines::Choice;
+
     use super::{compiled, interpreted};
     use crate::instance::{Export, Trap};
-
-    /// The environment variable that requires one engine: `wasmi` or `wasmtime`.
-    const ENGINE_VARIABLE: &str = "FAULTSCOPE_ENGINE";
 
     /// An instance on either engine.
     pub(crate) enum Instance {
@@ -28,12 +27,7 @@ mod either {
         pub(crate) fn new() -> Result<Self, Trap> {
             let compiled = || compiled::Instance::new().map(Box::new).map(Self::Compiled);
             let interpreted = || interpreted::Instance::new().map(Box::new).map(Self::Interpreted);
-            match std::env::var(ENGINE_VARIABLE).as_deref() {
-                Ok("wasmi") => interpreted(),
-                Ok("wasmtime") => compiled(),
-                // A system may forbid executable memory, or limit the address space.
-                _ => compiled().or_else(|_| interpreted()),
-            }
+            Choice::from_environment().select(compiled, interpreted)
         }
 
         /// Calls a function and returns its result, or 0 if it has none.

@@ -2,21 +2,13 @@
 
 use std::sync::LazyLock;
 
-use wasmtime::{Cache, CacheConfig, Config, Engine, Func, Memory, Module, Store, TypedFunc};
+use faultscope_wasi::engines::wasmtime_module;
+use wasmtime::{Func, Memory, Module, Store, TypedFunc};
 
 use crate::instance::{EXPORT_NAMES, Export, Trap};
 
-/// The part of the calling thread's stack that the module may use. It fits in the 2 MiB that Rust gives a new thread,
-/// and QuickJS reaches its own stack limit before this.
-const MAX_STACK_BYTES: usize = 1536 << 10;
-
-static MODULE: LazyLock<Result<Module, Trap>> = LazyLock::new(|| {
-    let mut config = Config::new();
-    config.max_wasm_stack(MAX_STACK_BYTES).wasm_backtrace_max_frames(None).generate_address_map(false);
-    // Compiling takes seconds, so the code is kept in the user's cache directory, if that is writable.
-    config.cache(Cache::new(CacheConfig::new()).ok());
-    Engine::new(&config).and_then(|engine| Module::new(&engine, faultscope_quickjs::MODULE)).map_err(|_| Trap)
-});
+static MODULE: LazyLock<Result<Module, Trap>> =
+    LazyLock::new(|| wasmtime_module(faultscope_quickjs::MODULE).map_err(|_| Trap));
 
 /// An exported function, by its numbers of parameters and results. A typed call avoids checking them every time.
 enum Function {

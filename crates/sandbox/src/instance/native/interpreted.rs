@@ -2,19 +2,13 @@
 
 use std::sync::LazyLock;
 
-use wasmi::{Config, Engine, Func, Memory, Module, Store, Val};
+use faultscope_wasi::engines::wasmi_module;
+use wasmi::{Func, Memory, Module, Store, Val};
 
 use crate::instance::{EXPORT_NAMES, Export, Trap};
 
-/// The limit on nested WebAssembly calls. QuickJS reaches its own stack limit well before this.
-const MAX_CALL_DEPTH: usize = 50_000;
-const MAX_STACK_BYTES: usize = 64 << 20;
-
-static MODULE: LazyLock<Result<Module, Trap>> = LazyLock::new(|| {
-    let mut config = Config::default();
-    config.set_max_recursion_depth(MAX_CALL_DEPTH).set_max_stack_height(MAX_STACK_BYTES);
-    Module::new(&Engine::new(&config), faultscope_quickjs::MODULE).map_err(|_| Trap)
-});
+static MODULE: LazyLock<Result<Module, Trap>> =
+    LazyLock::new(|| wasmi_module(faultscope_quickjs::MODULE).map_err(|_| Trap));
 
 /// An instance with its own memory.
 pub(crate) struct Instance {

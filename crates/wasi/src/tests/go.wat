@@ -1,0 +1,61 @@
+;; A module with the structure of a Go program. It runs a step at the start and after each `poll_oneoff`.
+;;
+;; Memory: 0 iovec, 8 count, 16 printed number, 64 subscriptions (input, then a clock), 256 events, 1024 input.
+(module
+  (@custom "go:buildid" "test")
+  (import "wasi_snapshot_preview1" "poll_oneoff" (func $poll_oneoff (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_read" (func $fd_read (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_write" (func $fd_write (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_fdstat_get" (func $fd_fdstat_get (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_fdstat_set_flags" (func $set_flags (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_prestat_get" (func $fd_prestat_get (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_seek" (func $fd_seek (param i32 i64 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "clock_time_get" (func $clock_time_get (param i32 i64 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "random_get" (func $random_get (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "sched_yield" (func $sched_yield (result i32)))
+  (import "wasi_snapshot_preview1" "proc_exit" (func $proc_exit (param i32)))
+  (memory (export "memory") 2)
+  (data (i32.const 72) "\01")
+  (data (i32.const 65534) "data")
+  (table funcref (elem $step $poll))
+  (global $subscriptions (mut i32) (i32.const 1))
+  (global $counter (mut i64) (i64.const 0x100000000))
+
+  (func (export "_start") (call $dispatch))
+  (func $dispatch
+    (loop
+      (call_indirect (i32.const 0))
+      (drop (call_indirect (param i32) (result i32) (i32.const 0) (i32.const 1)))
+      (br 0)))
+  (func $poll (param i32) (result i32)
+    (call $poll_oneoff (i32.const 64) (i32.const 256) (global.get $subscriptions) (i32.const 8)))
+  (func $read (param i32) (result i32)
+    (call $fd_read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
+
+  (func $set_buffer (param $address i32) (param $length i32)
+    (i32.store (i32.const 0) (local.get $address))
+    (i32.store (i32.const 4) (local.get $length)))
+  (func $write (param $descriptor i32) (param $address i32) (param $length i32) (result i32)
+    (call $set_buffer (local.get $address) (local.get $length))
+    (call $fd_write (local.get $descriptor) (i32.const 0) (i32.const 1) (i32.const 8)))
+  (func $print64 (param i64)
+    (i64.store (i32.const 16) (local.get 0))
+    (drop (call $write (i32.const 1) (i32.const 16) (i32.const 8))))
+  (func $print (param i32) (call $print64 (i64.extend_i32_u (local.get 0))))
+  (func $print_clock (param i32)
+    (drop (call $clock_time_get (local.get 0) (i64.const 0) (i32.const 16)))
+    (call $print64 (i64.load (i32.const 16))))
+  (func $print_random
+    (drop (call $random_get (i32.const 16) (i32.const 8)))
+    (call $print64 (i64.load (i32.const 16))))
+  (func $set_timeout (param $nanoseconds i64)
+    (global.set $subscriptions (i32.const 2))
+    (i32.store (i32.const 128) (i32.const 1))
+    (i64.store (i32.const 136) (local.get $nanoseconds)))
+  ;; Makes 2^depth calls without a loop.
+  (func $recurse (param $depth i32)
+    (br_if 0 (i32.eqz (local.get $depth)))
+    (call $recurse (local.tee $depth (i32.sub (local.get $depth) (i32.const 1))))
+    (call $recurse (local.get $depth)))
+
+  (func $step (;STEP;)))
