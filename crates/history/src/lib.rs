@@ -21,6 +21,7 @@
 
 mod assumption;
 mod check;
+pub mod isolation;
 mod model;
 mod read;
 pub mod workload;

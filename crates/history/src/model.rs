@@ -55,7 +55,7 @@ pub enum Call {
 }
 
 /// The completion status of an operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     /// It took effect between its invocation and its completion.
     Ok,

@@ -5,5 +5,7 @@
 
 pub mod counter;
 pub mod echo;
+pub mod kafka;
 pub mod set;
+pub mod transactions;
 pub mod unique_ids;

@@ -3,4 +3,6 @@
 
 mod checking;
 mod generate;
+mod kafka;
 mod reading;
+mod transactions;

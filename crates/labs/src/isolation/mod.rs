@@ -19,11 +19,11 @@ use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::IsolationModel;
-pub use self::properties::checker;
 use self::strings::property::{
     DURABLE, NO_DIRTY_READS, SERIALIZABLE, SNAPSHOT_ISOLATION, TRANSACTIONS_FINISH,
 };
 use self::strings::{setting, variant};
+pub use faultscope_history::isolation as checker;
 
 type World<'a> = TypedWorld<'a, Isolation>;
 type Node<'a> = TypedNode<'a, Isolation>;

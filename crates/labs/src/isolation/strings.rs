@@ -4,7 +4,7 @@ use faultscope_protocol::isolation::{
     AbortReason, Command, DeadlockPolicy, Message, Note, Params, Reply, Response, Scenario, TxnId, Version,
 };
 
-use super::properties::checker::Anomaly;
+use super::checker::Anomaly;
 
 include!(concat!(env!("OUT_DIR"), "/isolation/isolation.rs"));
 

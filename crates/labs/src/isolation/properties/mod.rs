@@ -1,13 +1,12 @@
 //! Monitors for the guarantees of the isolation levels, for durability, and for termination.
 
-pub mod checker;
 mod tracker;
 
 use faultscope_protocol::isolation::{Engine, Key, Note, TxnId};
 use faultscope_sim::{Observation, Property, PropertyId};
 
-use self::checker::{Anomaly, Finding};
 use self::tracker::Tracker;
+use super::checker::{Anomaly, Finding};
 use super::strings::{evidence, property};
 use super::{Step, World, query};
 

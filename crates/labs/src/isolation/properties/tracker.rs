@@ -3,7 +3,7 @@
 use faultscope_core::collections::VecMap;
 use faultscope_protocol::isolation::Note;
 
-use super::checker::{Finding, History, Scope, Status, TransactionId};
+use crate::isolation::checker::{Finding, History, Scope, Status, TransactionId};
 use crate::isolation::query::checker_id;
 
 /// The recent history of the database.

@@ -3,7 +3,12 @@
 //! The checker builds the serialization graph of Adya, *Weak Consistency* (1999), for reads and writes of
 //! single rows. The versions of a row are ordered by each transaction's last write to it. As in a textbook's
 //! precedence graph, an edge leads to every later version instead of only the next, which shortens cycles
-//! without changing the verdict. The module is independent of any protocol.
+//! without changing the verdict.
+//!
+//! A [`History`] is a short schedule in which the order of all writes is known. If only clients' observations are,
+//! [`crate::workload::transactions`] infers the [`Graph`]. Both find and name its cycles with [`Graph::cycle`].
+
+mod cycles;
 
 use faultscope_core::collections::VecSet;
 
@@ -173,7 +178,7 @@ impl Dependency {
 
 /// A dependency between two operations on one row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Edge {
+pub struct Edge<K = u8> {
     /// The transaction that must come first.
     pub from: TransactionId,
     /// The transaction that must come second.
@@ -181,7 +186,7 @@ pub struct Edge {
     /// The kinds of the two operations.
     pub kind: Dependency,
     /// The row.
-    pub key: u8,
+    pub key: K,
     /// The step of the operation of `from`.
     pub from_step: u64,
     /// The step of the operation of `to`.
@@ -229,27 +234,23 @@ impl Anomaly {
 
 /// An anomaly and the dependencies that show it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Finding {
+pub struct Finding<K = u8> {
     /// The first anomaly that the history has, in the order of [`Anomaly`].
     pub anomaly: Anomaly,
     /// A shortest cycle of that kind, in order, or the one edge of an aborted or intermediate read.
-    pub edges: Vec<Edge>,
+    pub edges: Vec<Edge<K>>,
 }
 
-/// The dependencies between the transactions of a history.
+/// The dependencies between the transactions of a history, whose rows have keys of type `K`.
 #[derive(Clone, Debug, Default)]
-pub struct Graph {
+pub struct Graph<K = u8> {
     /// The transactions, in the order of their first operations.
     pub nodes: Vec<TransactionId>,
     /// The dependencies. Two transactions may have several.
-    pub edges: Vec<Edge>,
-    read_only: Vec<TransactionId>,
-    invalid_read: Option<(Anomaly, Edge)>,
+    pub edges: Vec<Edge<K>>,
+    pub(crate) read_only: Vec<TransactionId>,
+    invalid_read: Option<(Anomaly, Edge<K>)>,
 }
-
-/// Restricts the cycles that a search finds. Given whether the path so far excludes a further anti-dependency,
-/// returns the same for the path extended by the edge, or `None` if the edge may not follow.
-type Transition<'a> = &'a dyn Fn(bool, &Edge) -> Option<bool>;
 
 impl Graph {
     /// Returns an equivalent serial order.
@@ -266,7 +267,7 @@ impl Graph {
         {
             order.push(remaining.remove(index));
         }
-        let cycle = if remaining.is_empty() { None } else { self.classify_cycle() };
+        let cycle = if remaining.is_empty() { None } else { self.cycle(Anomaly::ReadOnly) };
         let read = self.invalid_read.map(|(anomaly, edge)| Finding { anomaly, edges: vec![edge] });
         cycle.into_iter().chain(read).min_by_key(|finding| finding.anomaly).map_or(Ok(order), Err)
     }
@@ -285,71 +286,5 @@ impl Graph {
         }
         self.nodes.retain(|id| reached.contains(id));
         self.edges.retain(|edge| reached.contains(&edge.from));
-    }
-
-    fn classify_cycle(&self) -> Option<Finding> {
-        let is_anti = |edge: &Edge| edge.kind == Dependency::ReadWrite;
-        let search = |anomaly, transition: Transition<'_>| {
-            let cycles =
-                self.nodes.iter().filter_map(|&start| self.cycle_through(start, anomaly, transition));
-            cycles.min_by_key(Vec::len).map(|edges| Finding { anomaly, edges })
-        };
-        let single = |used, edge: &Edge| (!(used && is_anti(edge))).then_some(used || is_anti(edge));
-        let nonadjacent = |follows, edge: &Edge| (!(follows && is_anti(edge))).then_some(is_anti(edge));
-        let writers = |_, edge: &Edge| (!self.read_only.contains(&edge.to)).then_some(false);
-        search(Anomaly::DirtyWrite, &|_, edge| (edge.kind == Dependency::WriteWrite).then_some(false))
-            .or_else(|| {
-                search(Anomaly::CircularInformationFlow, &|_, edge| (!is_anti(edge)).then_some(false))
-            })
-            .or_else(|| self.cycle_on_one_row(Anomaly::LostUpdate, Dependency::WriteWrite))
-            .or_else(|| self.cycle_on_one_row(Anomaly::NonRepeatableRead, Dependency::WriteRead))
-            .or_else(|| search(Anomaly::ReadSkew, &single))
-            .or_else(|| search(Anomaly::LongFork, &nonadjacent))
-            .or_else(|| search(Anomaly::WriteSkew, &writers))
-            .or_else(|| search(Anomaly::ReadOnly, &|_, _| Some(false)))
-    }
-
-    /// Finds an edge of `kind` and an anti-dependency on the same row in the opposite direction.
-    fn cycle_on_one_row(&self, anomaly: Anomaly, kind: Dependency) -> Option<Finding> {
-        // An update is not lost if it, or a later one, was read before being overwritten.
-        let was_seen = |write: &Edge| {
-            write.kind == Dependency::WriteWrite
-                && self.edges.iter().any(|read| {
-                    (read.kind, read.to, read.key) == (Dependency::WriteRead, write.to, write.key)
-                        && read.from_step >= write.from_step
-                        && read.to_step < write.to_step
-                })
-        };
-        self.edges.iter().filter(|edge| edge.kind == kind && !was_seen(edge)).find_map(|&edge| {
-            let reverse = (Dependency::ReadWrite, edge.to, edge.from, edge.key);
-            let back = self.edges.iter().find(|back| (back.kind, back.from, back.to, back.key) == reverse)?;
-            Some(Finding { anomaly, edges: vec![edge, *back] })
-        })
-    }
-
-    /// Finds a shortest cycle through `start` by breadth-first search.
-    fn cycle_through(
-        &self,
-        start: TransactionId,
-        anomaly: Anomaly,
-        transition: Transition<'_>,
-    ) -> Option<Vec<Edge>> {
-        let mut paths = vec![(start, false, Vec::new())];
-        let mut next = 0;
-        while let Some((end, state, path)) = paths.get(next).cloned() {
-            for edge in self.edges.iter().filter(|edge| edge.from == end) {
-                let Some(state) = transition(state, edge) else { continue };
-                let extended = || [&path[..], &[*edge]].concat();
-                // The last edge is adjacent to the first. Some rotation of a long fork ends in ww or wr.
-                if edge.to == start && !(state && anomaly == Anomaly::LongFork) {
-                    return Some(extended());
-                }
-                if !paths.iter().any(|seen| (seen.0, seen.1) == (edge.to, state)) {
-                    paths.push((edge.to, state, extended()));
-                }
-            }
-            next += 1;
-        }
-        None
     }
 }
