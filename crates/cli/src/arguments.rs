@@ -121,7 +121,7 @@ pub(crate) struct RunSelection {
     /// Override a setting (may be repeated).
     #[arg(long, value_name = "KEY=VALUE")]
     pub(crate) set: Vec<String>,
-    /// JavaScript program for the playground's servers.
+    /// Program for the playground's servers: JavaScript, or a Maelstrom program compiled to WASI (.wasm).
     #[arg(long, value_name = "FILE")]
     pub(crate) node: Option<String>,
 }
@@ -460,7 +460,7 @@ pub(crate) enum QuizFormat {
 
 #[derive(Debug, Args)]
 pub(crate) struct GradeArgs {
-    /// Directory of submissions, each a hand-in, a run spec, a URL or a JavaScript program. If omitted, print the starting links.
+    /// Directory of submissions, each a hand-in, a run spec, a URL or a program (.js or .wasm). If omitted, print the starting links.
     pub(crate) directory: Option<String>,
     /// Lesson whose goal to reach (LAB/ID or a file), naive variant to break, or playground challenge to solve
     /// (LAB:VARIANT).

@@ -38,7 +38,9 @@ impl From<ScriptError> for CliError {
 
 impl From<OpenError> for CliError {
     fn from(error: OpenError) -> Self {
-        Self::Input(error.message(Lang::En))
+        let advice =
+            if matches!(error, OpenError::MissingBinary(_)) { "; pass it with --node FILE" } else { "" };
+        Self::Input(error.message(Lang::En) + advice)
     }
 }
 

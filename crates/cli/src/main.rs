@@ -21,6 +21,7 @@ mod lesson_pacing;
 mod list;
 mod markdown;
 mod program;
+mod program_file;
 mod progress;
 mod quiz;
 mod rules;

@@ -12,8 +12,8 @@ use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{code_setting, linearizability};
+use faultscope_framework::run::link;
 use faultscope_framework::run::session::Session;
-use faultscope_framework::run::{import, link};
 use faultscope_practice::text::Localize;
 use faultscope_sim::RunSpec;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
@@ -21,7 +21,8 @@ use serde_json::{Value, json};
 
 use crate::arguments::{CheckArgs, FaultsArg};
 use crate::error::{CliError, CliOutcome};
-use crate::{progress, strings};
+use crate::program_file::{self, Submitted};
+use crate::progress;
 
 /// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not
 /// depend on the number of processors.
@@ -191,20 +192,6 @@ fn is_coding_task(spec: &RunSpec) -> bool {
     faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant)?.coding_task()).is_some()
 }
 
-/// Sets the program of a run. Fails if the variant runs a built-in protocol or `source` is too large.
-pub(crate) fn set_source(spec: &mut RunSpec, source: &str) -> Result<(), String> {
-    // An unknown lab or variant is reported when the run is opened.
-    let variant = faultscope_labs::lab(&spec.lab).and_then(|lab| lab.variant(&spec.variant));
-    if variant.is_some_and(|variant| variant.coding_task().is_none()) {
-        return Err(format!("{} runs a built-in protocol; only the playground runs a program", spec.lab));
-    }
-    let too_large = || format!("the program exceeds {} bytes", code_setting::MAX_SOURCE_BYTES);
-    // Match the web app's editor, whose text has neither a byte order mark nor carriage returns.
-    let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-    code_setting::set(spec, code_setting::encode(&source).ok_or_else(too_large)?);
-    Ok(())
-}
-
 /// Grades a file with a program, or with a link that carries one. Returns the result and its reason.
 pub(crate) fn grade(
     goal: &RunSpec,
@@ -212,20 +199,10 @@ pub(crate) fn grade(
     hardest: FaultLevel,
     lang: Lang,
 ) -> Result<(&'static str, String), String> {
-    let size = fs::metadata(path).map_err(|error| error.to_string())?.len();
-    import::check_size(size).map_err(|error| error.message(lang))?;
-    let text = fs::read_to_string(path).map_err(|error| error.to_string())?;
     let mut spec = goal.clone();
-    // Only the program is taken from a link, so that its settings cannot make the task easier.
-    match import::spec_from_text(&text).ok().and_then(|text| link::decode_link(&text).ok()) {
-        Some(linked) => {
-            let value = linked.settings.into_iter().find(|(key, _)| key == code_setting::KEY);
-            let Some(source) = value.and_then(|(_, value)| code_setting::decode(&value)) else {
-                return Ok(("refused", strings::PROGRAM_NOT_OWN.get(lang).to_owned()));
-            };
-            set_source(&mut spec, &source)?;
-        }
-        None => set_source(&mut spec, &text)?,
+    match program_file::read_submission(path, lang)? {
+        Submitted::Program(value) => code_setting::set(&mut spec, value),
+        Submitted::Refused(reason) => return Ok(("refused", reason)),
     }
     let session =
         faultscope_labs::catalogue::open_at_start(&spec.to_string()).map_err(|error| error.message(lang))?;

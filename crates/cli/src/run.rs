@@ -22,7 +22,7 @@ use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
-use crate::{program, progress, script, suggestions};
+use crate::{program_file, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
@@ -230,10 +230,6 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
     if let Some(variant) = &selection.variant {
         spec.variant.clone_from(variant);
     }
-    if let Some(file) = &selection.node {
-        program::set_source(&mut spec, &read_file(file)?)
-            .map_err(|reason| CliError::Input(format!("{file}: {reason}")))?;
-    }
     if selection.variant.is_some() || !selection.set.is_empty() {
         spec.fingerprint = None; // It belongs to the unmodified run.
     }
@@ -241,6 +237,9 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         check_setting(&spec, &key, &value)?;
         spec.settings.retain(|(existing, _)| *existing != key);
         spec.settings.push((key, value));
+    }
+    if let Some(file) = &selection.node {
+        program_file::set_node(&mut spec, file)?;
     }
     check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
     Ok(spec)
@@ -338,6 +337,11 @@ pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
     }
+    decode_utf8(name, bytes)
+}
+
+/// Converts the contents of the file `name` to text.
+pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError> {
     String::from_utf8(bytes).map_err(|error| {
         let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
         CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
@@ -345,9 +349,9 @@ pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
 }
 
 /// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
-pub(crate) fn read_bytes(name: &str, max_bytes: u64) -> io::Result<Vec<u8>> {
+pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    if name == "-" {
+    if name.as_ref() == Path::new("-") {
         io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
     } else {
         fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;

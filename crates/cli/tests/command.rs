@@ -1,6 +1,9 @@
 //! End-to-end tests of the CLI's output and exit codes. Most pick their labs from the catalogue rather than
 //! naming a protocol.
 
+#[path = "command/binaries.rs"]
+mod binaries;
+
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 

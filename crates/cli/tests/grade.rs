@@ -8,6 +8,7 @@ use std::process::{Command, Output};
 use faultscope_assignment::{Assignment, Item, Name, Scorecard, TaskList, Work};
 use faultscope_framework::lab::Correctness;
 use faultscope_labs::LABS;
+use faultscope_testing::modules::{self, Behavior};
 use serde_json::Value;
 
 /// A working directory whose subdirectory `in` holds the submissions.
@@ -149,4 +150,19 @@ fn a_teachers_mistake_gives_an_error_and_no_score() {
         );
         assert!(!folder.0.join("results.json").exists());
     }
+}
+
+#[test]
+fn binaries_are_graded_and_links_to_them_are_refused() {
+    let folder = Folder::new("binaries");
+    let digest =
+        faultscope_labs::catalogue::binary::load_blocking(modules::go(Behavior::Echo), None).unwrap();
+    folder.submit("a.wasm", modules::go(Behavior::Echo));
+    folder.submit("b.txt", format!("playground:echo;r1;s1;code=wasm+{digest}"));
+    folder.submit("c.wasm", modules::plain(Behavior::Exit));
+    folder.submit("d.go", "package main\n");
+    let output =
+        String::from_utf8(folder.grade(&["--goal", "playground:echo", "--level", "none"]).stdout).unwrap();
+    let results = Vec::from_iter(output.lines().filter_map(|line| line.split('\t').nth(1)));
+    assert_eq!(results, ["reached", "refused", "missed", "unreadable"], "{output}");
 }

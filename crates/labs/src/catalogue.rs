@@ -5,6 +5,7 @@
 //! lab itself is loaded on demand as a separate chunk. Native builds include all labs.
 
 pub mod bench;
+pub mod binary;
 
 use std::pin::Pin;
 use std::sync::Mutex;

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::binary::stop::Stop;
 use crate::limits;
 
 /// The file name under which a program is compiled, as it appears in stack traces.
@@ -93,6 +94,9 @@ pub enum FailureKind {
         "LimitError: a node may receive, send, persist and log 64 MiB in total; use smaller values or a shorter run"
     )]
     TooMuchRetained,
+    /// A cause that only a binary has.
+    #[error("{0}")]
+    Binary(Stop),
 }
 
 impl Failure {

@@ -1,4 +1,5 @@
-//! Runs a user's JavaScript node deterministically, within limits, and without access to the host.
+//! Runs a user's node deterministically, within limits, and without access to the host. Its [`Program`] is JavaScript
+//! or a [binary].
 //!
 //! A [`Process`] is an immutable value: the inputs that a node has handled since it started. Handling an input
 //! yields a new value, so the simulator can copy, rewind and branch it like any other state. Live interpreters are
@@ -22,14 +23,22 @@
 //! assert_eq!(start.handle(30, &message).effects(), [Effect::Log("1".into())]);
 //! ```
 
+pub mod binary;
 mod effect;
+mod entry;
 mod instance;
 mod interpreter;
 mod limits;
+mod pool;
 mod process;
+mod program;
+mod script;
 #[cfg(test)]
 mod tests;
 
+pub use binary::WAKE_TIMER;
 pub use effect::{Effect, Failure, FailureKind};
 pub use instance::{LoadError, load};
-pub use process::{BootParams, Event, Process, Program};
+pub use limits::SERVICE_IDS;
+pub use process::{BootParams, Event, Process};
+pub use program::Program;

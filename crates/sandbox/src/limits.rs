@@ -10,15 +10,18 @@ use serde::de::IgnoredAny;
 
 use crate::effect::{Effect, FailureKind};
 
+/// The ids of Maelstrom's key-value services, to which a program may send. `runtime.js` has the same list.
+pub const SERVICE_IDS: [&str; 3] = ["seq-kv", "lin-kv", "lww-kv"];
+
 /// The limit on one handler's output, excluding its last line break.
 const MAX_OUTPUT_BYTES: usize = 256 << 10;
 const MAX_LOGS: usize = 100;
 /// The limit on a log line or an error message. Lengths are in UTF-16 code units, as in JavaScript.
-const MAX_LOG_LENGTH: usize = 500;
+pub(crate) const MAX_LOG_LENGTH: usize = 500;
 /// The limit on a message's type, a timer's name or a label.
-const MAX_NAME_LENGTH: usize = 100;
+pub(crate) const MAX_NAME_LENGTH: usize = 100;
 const MAX_TIMERS: usize = 1000;
-const MAX_DELAY_US: u64 = 86_400_000_000;
+pub(crate) const MAX_DELAY_US: u64 = 86_400_000_000;
 const MAX_COLOR: u8 = 9;
 /// The limit on the inputs and effects that are kept for a node, over all its starts.
 pub(crate) const MAX_RETAINED_BYTES: usize = 64 << 20;
@@ -100,7 +103,7 @@ fn check(effect: &Effect, node_ids: &[String]) -> Result<(), FailureKind> {
     match effect {
         Effect::Send { dest, kind, body, .. } => {
             require(
-                node_ids.contains(dest) || is_client(dest),
+                node_ids.contains(dest) || is_client(dest) || SERVICE_IDS.contains(&dest.as_str()),
                 "a message must go to one of node.nodeIds, or a client",
             )?;
             check_name(kind)?;
@@ -130,7 +133,7 @@ fn fits(text: &str, max_length: usize) -> bool {
     text.encode_utf16().nth(max_length).is_none()
 }
 
-fn is_json(text: &str) -> bool {
+pub(crate) fn is_json(text: &str) -> bool {
     serde_json::from_str::<IgnoredAny>(text).is_ok()
 }
 

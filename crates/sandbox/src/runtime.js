@@ -62,7 +62,9 @@
 
   const send = (dest, body) => {
     if (!nodeIds.has(dest) && !(typeof dest === 'string' && /^c\d{1,4}$/.test(dest))) {
-      throw new TypeError(`cannot send to ${stringify(dest)}: expected one of node.nodeIds, or a client`);
+      if (dest !== 'seq-kv' && dest !== 'lin-kv' && dest !== 'lww-kv') {
+        throw new TypeError(`cannot send to ${stringify(dest)}: expected one of node.nodeIds, or a client`);
+      }
     }
     const json = stringify(body);
     if (json?.[0] !== '{') throw new TypeError('a message body must be an object, such as { type: "ping" }');

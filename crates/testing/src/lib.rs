@@ -1,4 +1,6 @@
-//! Test tiers and property-test configuration shared by the workspace's tests.
+//! Test tiers, property-test configuration and WASI programs shared by the workspace's tests.
+
+pub mod modules;
 
 use proptest::test_runner::{Config, RngSeed};
 

@@ -31,8 +31,7 @@ pub(super) fn execute(
         let name = submission.path.strip_prefix(folder).ok().filter(|name| *name != Path::new(""));
         let content = match submission.is_empty {
             true => Err(strings::NO_SUBMISSION.get(args.lang.into()).to_owned()),
-            false => read_bytes(&submission.path.to_string_lossy(), MAX_FILE_BYTES as u64)
-                .map_err(|error| error.to_string()),
+            false => read_bytes(&submission.path, MAX_FILE_BYTES as u64).map_err(|error| error.to_string()),
         };
         book.add(&name.unwrap_or(&submission.path).to_string_lossy(), content.map_err(Error::Unreadable));
     }

@@ -3,6 +3,8 @@
 //! The value is `starter`, `solution`, or `js` followed by words joined by `+`. Lower-case letters and digits stand
 //! for themselves, `-` for a space and `_a` for `A`. Any other ASCII character is `_` and two hexadecimal digits,
 //! and any other UTF-8 byte `__` and two. Unlike base 32, this keeps the repetitions that link compression needs.
+//!
+//! A binary is too large for a link, so its value is `wasm+` and the file's SHA-256 digest.
 
 use faultscope_sim::RunSpec;
 
@@ -16,6 +18,7 @@ pub const SOLUTION: &str = "solution";
 pub const MAX_SOURCE_BYTES: usize = 32_000;
 
 const PREFIX: &str = "js";
+const BINARY_PREFIX: &str = "wasm+";
 /// The maximum length of a word in a run spec.
 const WORD_LEN: usize = 256;
 
@@ -64,6 +67,22 @@ pub fn decode(value: &str) -> Option<String> {
     String::from_utf8(bytes).ok().filter(|source| source.len() <= MAX_SOURCE_BYTES)
 }
 
+/// Returns the value that names a binary by its SHA-256 digest, given as 64 lower-case hexadecimal digits.
+pub fn encode_binary(digest: &str) -> String {
+    format!("{BINARY_PREFIX}{digest}")
+}
+
+/// Returns the digest in a value that [`encode_binary`] returned, or `None` for any other value.
+pub fn binary_digest(value: &str) -> Option<&str> {
+    let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
+    value.strip_prefix(BINARY_PREFIX).filter(|digest| digest.len() == 64 && digest.bytes().all(is_digit))
+}
+
+/// Returns the digest of the binary that a run names, if any.
+pub fn binary_of(spec: &RunSpec) -> Option<&str> {
+    binary_digest(&spec.settings.iter().find(|(key, _)| key == KEY)?.1)
+}
+
 /// Replaces the program of a run, and clears the fingerprint, which no longer applies.
 pub fn set(spec: &mut RunSpec, value: String) {
     spec.settings.retain(|(key, _)| key != KEY);
@@ -72,7 +91,7 @@ pub fn set(spec: &mut RunSpec, value: String) {
 }
 
 pub(super) fn is_valid(value: &str) -> bool {
-    value == STARTER || value == SOLUTION || decode(value).is_some()
+    value == STARTER || value == SOLUTION || binary_digest(value).is_some() || decode(value).is_some()
 }
 
 #[cfg(test)]
@@ -88,6 +107,15 @@ mod tests {
         }
         assert_eq!(encode("onTimer(a) {}").unwrap(), "js+on_timer_28a_29-_7b_7d");
         assert_eq!(encode(&format!("{largest} ")), None);
+    }
+
+    #[test]
+    fn only_whole_digests_name_a_binary() {
+        let digest = "0f".repeat(32);
+        let spec: RunSpec = format!("a:b;code={}", encode_binary(&digest)).parse().unwrap();
+        assert_eq!(binary_of(&spec), Some(&*digest));
+        assert!(!is_valid(&encode_binary(&digest[1..])));
+        assert!(!is_valid(&encode_binary(&"g".repeat(64))));
     }
 
     #[test]

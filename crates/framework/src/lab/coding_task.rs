@@ -23,9 +23,11 @@ pub struct CodingTask {
     pub starter: &'static str,
     /// A program that passes every fault level.
     pub solution: &'static str,
+    /// Returns whether the binary with this digest is loaded.
+    pub has_binary: fn(&str) -> bool,
     /// Returns the handler call made in a step, given the world after that step. If there was none, returns a call
     /// whose error stopped its node, if any.
-    pub handler_call: fn(&World, &Step) -> Option<HandlerCall>,
+    pub handler_call: fn(&World, &Step, Lang) -> Option<HandlerCall>,
     /// Finds the steps that led to the failure of a property at a step. The property is in its state after that
     /// step.
     pub trace_failure: fn(&Run, &Property, u64, Lang) -> FailureTrace,
@@ -46,7 +48,7 @@ pub enum Probe {
 }
 
 impl CodingTask {
-    /// Returns the program that `settings` select.
+    /// Returns the program that `settings` select, or the starter if they select a binary.
     pub fn source(&self, settings: &Settings) -> Cow<'static, str> {
         match settings.get(code_setting::KEY) {
             Some(SettingValue::Code(code_setting::SOLUTION)) => self.solution.into(),

@@ -30,6 +30,8 @@ pub enum OpenError {
     Command(String, ParseCommandError),
     /// The cursor exceeds this limit for links, in steps.
     CursorTooFar(u64),
+    /// The run needs the binary with this digest, which is not loaded.
+    MissingBinary(String),
 }
 
 impl OpenError {
@@ -61,6 +63,9 @@ impl OpenError {
             Self::Command(action, ParseCommandError::Argument { word, expected }) => {
                 strings::INVALID_ARGUMENT
                     .fill(lang, &[("action", action), ("word", word), ("expected", expected)])
+            }
+            Self::MissingBinary(digest) => {
+                strings::MISSING_BINARY.fill(lang, &[("digest", &excerpt(digest))])
             }
             Self::CursorTooFar(limit) => {
                 strings::CURSOR_OUT_OF_RANGE.fill(lang, &[("limit", &limit.to_string())])

@@ -294,7 +294,7 @@ impl Setting {
             SettingKind::FreeText { max_words, .. } => {
                 strings::EXPECTED_WORDS.fill(lang, &[("max", &max_words.to_string())])
             }
-            SettingKind::Code => "starter | solution | js+…".to_owned(),
+            SettingKind::Code => "starter | solution | js+… | wasm+…".to_owned(),
         }
     }
 }
@@ -363,6 +363,14 @@ impl Settings {
             Some(SettingValue::Range(low, high)) => (low, high),
             Some(other) => wrong_kind(key, other),
             None => default,
+        }
+    }
+
+    /// Returns the digest of the user's binary, if the servers run one.
+    pub fn binary_digest(&self) -> Option<&'static str> {
+        match self.get(code_setting::KEY)? {
+            SettingValue::Code(value) => code_setting::binary_digest(value),
+            _ => None,
         }
     }
 

@@ -199,6 +199,11 @@ impl Session {
         let (applicable, inapplicable): (Vec<_>, Vec<_>) =
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
         let settings = parse_settings(&schema, applicable.iter().map(|(key, value)| (&**key, &**value)))?;
+        if let Some((task, digest)) = variant.coding_task().zip(settings.binary_digest())
+            && !(task.has_binary)(digest)
+        {
+            return Err(OpenError::MissingBinary(digest.to_owned()));
+        }
         let config = build_config(variant, &settings, spec.seed, spec.manual);
         validate_actions(&config, &spec.actions)?;
         let cursor = spec.cursor.unwrap_or(0);

@@ -60,6 +60,7 @@ macro_rules! challenge {
             messages: $messages,
             starter: include_str!(concat!("programs/", $id, ".starter.js")),
             solution: include_str!(concat!("programs/", $id, ".solution.js")),
+            has_binary: faultscope_sandbox::binary::is_loaded,
             handler_call,
             trace_failure,
             probe: |server, at_us, kind| probe(Challenge::$challenge, server, at_us, kind),

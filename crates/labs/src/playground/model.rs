@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall, Probe};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{CommandSchema, ParsedCommand, Setting, Settings, engine_settings};
 use faultscope_sandbox::Program;
@@ -69,6 +70,7 @@ pub(super) fn probe(challenge: Challenge, server: NodeId, at_us: u64, probe: Pro
 pub(super) fn handler_call(
     world: &faultscope_sim::World,
     step: &faultscope_sim::Step,
+    lang: Lang,
 ) -> Option<HandlerCall> {
     let world = World::from(world);
     let servers = || world.servers().filter_map(|node| Some((node.id, node.machine()?.server()?)));
@@ -87,7 +89,7 @@ pub(super) fn handler_call(
         handler: server.call.handler(),
         argument,
         log: server.log.iter().map(ToString::to_string).collect(),
-        error: server.failure().map(|failure| (failure.kind.to_string(), failure.line)),
+        error: server.failure().map(|failure| (properties::failure::describe(failure, lang), failure.line)),
     })
 }
 
@@ -124,7 +126,9 @@ impl LabModel for ChallengeModel {
         let servers = settings.read(setting::SERVERS);
         let params = Params {
             challenge: self.challenge,
-            program: Program::new(&self.task.source(settings)),
+            program: settings
+                .binary_digest()
+                .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
             servers,
             update_window: settings.read_offered(setting::UPDATE_WINDOW).unwrap_or(0),
             timeout_us: settings.read(setting::TIMEOUT_US),

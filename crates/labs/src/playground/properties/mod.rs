@@ -1,6 +1,7 @@
 //! The properties of each challenge. Apart from program errors and the entries that a program reports, they judge only
 //! what clients observe.
 
+pub(super) mod failure;
 mod majority;
 pub(super) mod monotonic;
 
@@ -9,6 +10,7 @@ use std::sync::Arc;
 
 use faultscope_core::collections::{PersistentMap, VecMap};
 use faultscope_core::{NodeId, Outcome, Reply as _};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::{ReadAnomaly, SetChecker};
@@ -151,7 +153,8 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
         node: &id,
         location: &location,
         step: &step.number,
-        error: &failure.kind,
+        error: &failure::describe(failure, Lang::En),
+        error_zh: &failure::describe(failure, Lang::Zh),
     })
 }
 

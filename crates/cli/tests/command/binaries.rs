@@ -1,0 +1,87 @@
+//! Tests the commands that take a compiled WASI program.
+
+use faultscope_testing::modules::{self, Behavior};
+
+use super::{as_str, assert_rejected, invoke, json_lines, stdout_of, temp_file};
+
+/// Returns the output of a command that finds a violation.
+fn failure_of(args: &[&str]) -> String {
+    let output = invoke(args);
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+#[test]
+fn an_echo_server_passes() {
+    for module in [modules::go(Behavior::Ticker), modules::plain(Behavior::Echo)] {
+        let file = temp_file("passes.wasm", &module);
+        let report = stdout_of(&["check", "playground", "--node", &file, "--seeds", "0..2", "--json"]);
+        assert_eq!(json_lines(&report)[0]["passed"], true);
+    }
+}
+
+#[test]
+fn a_link_needs_the_same_file() {
+    let file = temp_file("linked.wasm", &modules::go(Behavior::Echo));
+    let other = temp_file("other.wasm", &modules::go(Behavior::Ticker));
+    let link = stdout_of(&["run", "playground", "--node", &file, "--format", "link"]);
+    let link = link.trim();
+    assert_eq!(stdout_of(&["run", link, "--node", &file, "--format", "link"]).trim(), link);
+    for command in [&["run"][..], &["check"], &["why"], &["explore"], &["history", "--run"]] {
+        assert_rejected(&[command, &[link]].concat(), &["SHA-256", "--node FILE"]);
+        assert_rejected(
+            &[command, &[link, "--node", &other]].concat(),
+            &["different file", "--set code=starter"],
+        );
+    }
+    assert_ne!(
+        stdout_of(&["run", link, "--node", &other, "--set", "code=starter", "--format", "link"]).trim(),
+        link
+    );
+}
+
+#[test]
+fn each_failure_names_the_node_the_step_and_a_remedy() {
+    for (behavior, cause, remedy) in [
+        (Behavior::Panic, "nil map (main.go:42)", "build again"),
+        (Behavior::Exit, "status 1, after logging “no handler”", "keep reading"),
+        (Behavior::NotJson, "“hello”", "standard error"),
+        (Behavior::BusyLoop, "busy loop", "sleep"),
+        (Behavior::Deadlock, "deadlocked", "mutex"),
+        (Behavior::Thread, "threads are out of scope", "use Go"),
+        (Behavior::OpenFile, "open node.log", "in memory"),
+        (Behavior::OutOfMemory, "out of memory", "Look for"),
+    ] {
+        let file = temp_file("faulty.wasm", &modules::go(behavior));
+        let summary =
+            failure_of(&["run", "playground", "--node", &file, "--set", "servers=1", "--until", "2s"]);
+        let is_complete =
+            |line: &&str| ["n0 stopped", "at step", cause, remedy].iter().all(|part| line.contains(part));
+        assert_eq!(summary.lines().filter(is_complete).count(), 1, "{summary}");
+    }
+}
+
+#[test]
+fn a_failure_is_shrunk_replayed_and_explained() {
+    let file = temp_file("panics.wasm", &modules::go(Behavior::Panic));
+    let check = ["check", "playground", "--node", &file, "--level", "none"];
+    assert!(failure_of(&check).contains(&format!("' --node {file}")));
+    let report = json_lines(&failure_of(&[&check[..], &["--json"]].concat()));
+    let link = as_str(&report[0]["levels"][0]["failure"]["link"]);
+    assert!(failure_of(&["run", link, "--node", &file, "--lang", "zh"]).contains("请修复后重新构建"));
+    let why = invoke(&["why", link, "no-errors", "--node", &file]);
+    assert!(String::from_utf8_lossy(&why.stdout).contains("main.go:42"), "{why:?}");
+}
+
+#[test]
+fn other_files_are_refused_with_advice() {
+    for (name, bytes, part) in [
+        ("main.go", &b"package main\n"[..], "GOOS=wasip1"),
+        ("node.py", b"import sys\n", "Python is out of scope"),
+        ("native", b"\x7fELF\x02\x01\x01\0\0\0", "native executable for Linux"),
+        ("empty.wasm", b"", "not a WebAssembly module"),
+        ("truncated.wasm", &modules::go(Behavior::Echo)[..100], "truncated or invalid"),
+    ] {
+        assert_rejected(&["run", "playground", "--node", &temp_file(name, bytes)], &[name, part]);
+    }
+}

@@ -1,0 +1,44 @@
+//! Says why a program stopped, and what to do about it.
+
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
+use faultscope_sandbox::{Failure, FailureKind};
+
+mod strings {
+    include!(concat!(env!("OUT_DIR"), "/playground/properties/failure.rs"));
+}
+
+/// Describes a failure. JavaScript's own errors and a program's output are not translated.
+pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
+    match &failure.kind {
+        FailureKind::Binary(stop) => describe_stop(stop, lang),
+        FailureKind::Overloaded => strings::OVERLOADED.get(lang).to_owned(),
+        FailureKind::TooMuchRetained => strings::TOO_MUCH_RETAINED.get(lang).to_owned(),
+        kind => kind.to_string(),
+    }
+}
+
+fn describe_stop(stop: &Stop, lang: Lang) -> String {
+    let last_logged = |line: &str| match line {
+        "" => String::new(),
+        _ => strings::LAST_LOGGED.fill(lang, &[("line", line)]),
+    };
+    let (text, detail): (_, &str) = match stop {
+        Stop::Panic(message) => (strings::PANIC, message),
+        Stop::Exit(status, line) => (strings::EXIT, &format!("{status}{}", last_logged(line))),
+        Stop::Deadlock => (strings::DEADLOCK, ""),
+        Stop::Thread => (strings::THREAD, ""),
+        Stop::FileOrNetwork(message) => (strings::FILE_OR_NETWORK, message),
+        Stop::NotJson(line) => (strings::NOT_JSON, line),
+        Stop::NotMessage(line) => (strings::NOT_MESSAGE, line),
+        Stop::WrongSource(line) => (strings::WRONG_SOURCE, line),
+        Stop::BusyLoop => (strings::BUSY_LOOP, ""),
+        Stop::Spinning => (strings::SPINNING, ""),
+        Stop::OutOfMemory => (strings::OUT_OF_MEMORY, &(MAX_MEMORY_BYTES >> 20).to_string()),
+        Stop::TooMuchOutput => (strings::TOO_MUCH_OUTPUT, ""),
+        Stop::StackOverflow => (strings::STACK_OVERFLOW, ""),
+        Stop::Trap(line) => (strings::TRAP, &last_logged(line)),
+        Stop::Unavailable => (strings::UNAVAILABLE, ""),
+    };
+    text.fill(lang, &[("detail", detail)])
+}

@@ -1,0 +1,52 @@
+//! A live node that runs JavaScript.
+
+use serde_json::json;
+
+use crate::entry::{Entry, Input, LiveNode, Outcome};
+use crate::interpreter::{Execution, Interpreter};
+use crate::limits::{self, Timers};
+
+/// The fuel limit for serialising a node's state for display.
+const INSPECTION_FUEL: i32 = 5_000_000;
+
+/// An interpreter, and the timers that its program has set.
+struct ScriptNode {
+    interpreter: Interpreter,
+    timers: Timers,
+}
+
+/// Creates a node that can boot any JavaScript program, unless the engine refuses.
+pub(crate) fn instantiate() -> Option<Box<dyn LiveNode>> {
+    Some(Box::new(ScriptNode { interpreter: Interpreter::new().ok()?, timers: Timers::default() }))
+}
+
+impl LiveNode for ScriptNode {
+    fn execute(&mut self, entry: &Entry) -> Outcome {
+        let (start, now_us, fuel) = (&entry.start, entry.at_us, entry.fuel_before as i32);
+        let input = match &entry.input {
+            Input::Boot { stored } => {
+                self.timers = Timers::default();
+                json!([now_us, start.id, start.node_ids, stored.as_deref().unwrap_or("null"), start.seed])
+                    .to_string()
+            }
+            Input::Message { src, body } => format!("[{now_us},\"{src}\",{body}]"),
+            Input::Timer(name) => {
+                self.timers.remove(name);
+                format!("[{now_us},{name}]")
+            }
+        };
+        let Execution { output, fuel, mut failure } = match entry.input {
+            Input::Boot { .. } => self.interpreter.boot(&start.program.text, &input, fuel),
+            _ => self.interpreter.dispatch(&input, fuel),
+        };
+        let mut effects = Vec::new();
+        if let Err(kind) = limits::parse_effects(&output, &start.node_ids, &mut self.timers, &mut effects) {
+            failure.get_or_insert(kind.into());
+        }
+        Outcome { effects, input_bytes: input.len(), output_bytes: output.len(), fuel: fuel.into(), failure }
+    }
+
+    fn inspect(&mut self) -> Option<String> {
+        self.interpreter.inspect(INSPECTION_FUEL)
+    }
+}

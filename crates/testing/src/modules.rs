@@ -1,0 +1,74 @@
+//! Small WASI programs that speak Maelstrom's protocol, so that tests need no Go compiler.
+
+/// What a module does. A faulty one answers its first message, which is `init`, and fails on the next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Behavior {
+    /// Answers any request `X` with `X_ok` and the same fields, and logs `handled a request`.
+    Echo,
+    /// Like `Echo`, but also logs `tick` when it starts and after every 100 ms without a message.
+    Ticker,
+    /// Panics like Go, with `assignment to entry in nil map` at `main.go:42`.
+    Panic,
+    /// Logs `no handler` and exits with status 1.
+    Exit,
+    /// Prints `hello` on standard output.
+    NotJson,
+    /// Loops for ever.
+    BusyLoop,
+    /// Reports a deadlock like Go.
+    Deadlock,
+    /// Panics like Rust's `thread::spawn`.
+    Thread,
+    /// Exits like a Go program that cannot open `node.log`.
+    OpenFile,
+    /// Asks for 2 GiB of memory.
+    OutOfMemory,
+}
+
+impl Behavior {
+    /// Returns the text that `$print` writes, and the instructions that run from the second message on.
+    const fn fault(self) -> (&'static str, &'static str) {
+        const FATAL: &str = "(call $print (i32.const 2)) (call $exit (i32.const 1))";
+        const PANIC: &str = "(call $print (i32.const 2)) (call $exit (i32.const 2))";
+        match self {
+            Self::Echo | Self::Ticker => ("", ""),
+            Self::Panic => (
+                "panic: assignment to entry in nil map\n\ngoroutine 6 [running]:\nmain.main.func1()\n\t/echo/main.go:42 +0x5\n",
+                PANIC,
+            ),
+            Self::Exit => ("no handler\n", FATAL),
+            Self::NotJson => ("hello\n", "(call $print (i32.const 1))"),
+            Self::BusyLoop => ("", "(loop (br 0))"),
+            Self::Deadlock => ("fatal error: all goroutines are asleep - deadlock!\n", PANIC),
+            Self::Thread => (
+                "thread 'main' panicked at mod.rs:1:1:\nfailed to spawn thread: Unsupported\n",
+                "(call $print (i32.const 2)) unreachable",
+            ),
+            Self::OpenFile => ("open node.log: Bad file number\n", FATAL),
+            Self::OutOfMemory => ("", "(drop (memory.grow (i32.const 32768))) unreachable"),
+        }
+    }
+}
+
+/// Returns a module with the structure of a Go program, which the page accepts.
+pub fn go(behavior: Behavior) -> Vec<u8> {
+    assemble(behavior, r#"(@custom "go:buildid" (before first) "test")"#)
+}
+
+/// Returns a module that only runs natively, like a Rust program.
+pub fn plain(behavior: Behavior) -> Vec<u8> {
+    assemble(behavior, "")
+}
+
+fn assemble(behavior: Behavior, custom_section: &str) -> Vec<u8> {
+    let ((text, fault), server) = (behavior.fault(), include_str!("server.wat"));
+    let (len, ticks) = (text.len(), u8::from(behavior == Behavior::Ticker));
+    let source = format!(
+        "(module {custom_section} {server}
+            (global $ticks i32 (i32.const {ticks}))
+            (data (i32.const 1024) {text:?})
+            (func $print (param $fd i32) (call $write (local.get $fd) (i32.const 1024) (i32.const {len})))
+            (func $fault {fault}))"
+    );
+    wat::parse_str(source).expect("the module should be valid")
+}
