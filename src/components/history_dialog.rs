@@ -9,8 +9,10 @@ use faultscope_controller::intent::{HistoryInput, Intent};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_history::{Checker, DEFAULT_BUDGET, History, ReadError, Reader, Verdict};
-use faultscope_history_view::{Origin, Report, RunHistory, Window, describe_error};
+use faultscope_history::stored::{Judge, StoredRun, model_named};
+use faultscope_history::workload::transactions::Model;
+use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict};
+use faultscope_history_view::{Origin, Report, RunHistory, StoredReport, Window, describe_error};
 use faultscope_scene::{SvgOptions, Theme, svg};
 use gloo::events::EventListener;
 use gloo::timers::future::TimeoutFuture;
@@ -49,30 +51,43 @@ enum Failure {
     Cancelled,
 }
 
-/// A modal dialog that checks a history for linearizability.
+/// A history with its verdict.
+enum Checked {
+    Registers(Rc<Report>),
+    Workload(Box<StoredReport>),
+}
+
+/// What the user has said about a file.
+#[derive(Clone, Default, PartialEq)]
+struct Options {
+    initial: String,
+    model: Option<Model>,
+}
+
+/// A modal dialog that checks a history.
 #[component]
 pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     let (lang, dialog) = (props.lang, use_node_ref());
-    let result = use_state(|| None::<Result<Rc<Report>, Failure>>);
+    let result = use_state(|| None::<Result<Checked, Failure>>);
     use_effect_with(dialog.clone(), |dialog| call_method(dialog, "showModal"));
     let set_result = result.setter();
-    // The initial value that the user has entered, and the file to which it applies.
-    let entered = use_state(|| (props.input.clone(), String::new()));
-    let initial = if entered.0 == props.input { entered.1.clone() } else { String::new() };
-    use_effect_with((props.input.clone(), initial.clone()), move |(input, initial)| {
+    // The options that the user has entered, and the file to which they apply.
+    let entered = use_state(|| (props.input.clone(), Options::default()));
+    let options = if entered.0 == props.input { entered.1.clone() } else { Options::default() };
+    use_effect_with((props.input.clone(), options.clone()), move |(input, options)| {
         let is_cancelled = Rc::new(Cell::new(false));
-        let (input, initial, flag) = (input.clone(), initial.clone(), is_cancelled.clone());
+        let (input, options, flag) = (input.clone(), options.clone(), is_cancelled.clone());
         set_result.set(None);
         spawn_local(async move {
-            let result = check(input, &initial, &flag).await;
+            let result = check(input, &options, &flag).await;
             if !flag.get() {
-                set_result.set(Some(result.map(Rc::new)));
+                set_result.set(Some(result));
             }
         });
         move || is_cancelled.set(true)
     });
     let bars = html! {
-        if let Some(Ok(report)) = &*result { <Bars report={SharedReport(report.clone())} {lang} is_inline={props.is_inline} /> }
+        if let Some(Ok(Checked::Registers(report))) = &*result { <Bars report={SharedReport(report.clone())} {lang} is_inline={props.is_inline} /> }
     };
     if props.is_inline {
         return bars;
@@ -90,7 +105,12 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
                 vec![text.fill(lang, &[("line", &number), ("megabytes", &number)])],
             )
         }
-        Some(Ok(report)) => {
+        Some(Ok(Checked::Workload(report))) => {
+            let class =
+                report.judgment.is_valid().map_or("open", |is_valid| if is_valid { "ok" } else { "bad" });
+            (class, report.headline(), report.explanation(lang))
+        }
+        Some(Ok(Checked::Registers(report))) => {
             let class = match report.verdict() {
                 Verdict::Linearizable => "ok",
                 Verdict::NotLinearizable(_) => "bad",
@@ -114,9 +134,27 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     let input = props.input.clone();
     let onchange = Callback::from(move |event: Event| {
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-            entered.set((input.clone(), field.value()));
+            entered.set((input.clone(), Options { initial: field.value(), model: None }));
+        } else if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
+            entered.set((
+                input.clone(),
+                Options { initial: String::new(), model: model_named(&select.value()) },
+            ));
         }
     });
+    let stored: Option<&StoredReport> = match &*result {
+        Some(Ok(Checked::Workload(report))) => Some(report),
+        _ => None,
+    };
+    // The chosen model keeps its drop-down, and so the focus, while the file is checked again.
+    let control = match options.model.or(stored.and_then(StoredReport::model)) {
+        Some(model) => model_control(model, lang, onchange),
+        None if stored.is_none() && matches!(props.input, HistoryInput::File(_)) => {
+            initial_control(options.initial, lang, onchange)
+        }
+        None => Html::default(),
+    };
+    let anomalies = stored.map(|report| anomaly_list(report, lang)).unwrap_or_default();
     html! {
         <dialog ref={dialog} class="history" tabindex="-1" aria-labelledby="history-title" {onclose} {onkeydown}>
             <div class="head">
@@ -127,16 +165,42 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
                 <h3>{ headline.get(lang) }</h3>
                 <p>{ sentences.join(if lang == Lang::En { " " } else { "" }) }</p>
             </div>
-            if matches!(props.input, HistoryInput::File(_)) {
-                <div class="control initial">
-                    <label for="history-initial">{ strings::HISTORY_INITIAL.get(lang) }</label>
-                    <input id="history-initial" class="field" placeholder="nil" value={initial} {onchange}
-                        autocomplete="off" autocapitalize="off" spellcheck="false" />
-                </div>
-            }
+            { control }
+            { anomalies }
             { bars }
         </dialog>
     }
+}
+
+fn initial_control(initial: String, lang: Lang, onchange: Callback<Event>) -> Html {
+    html! {
+        <div class="control initial">
+            <label for="history-initial">{ strings::HISTORY_INITIAL.get(lang) }</label>
+            <input id="history-initial" class="field" placeholder="nil" value={initial} {onchange}
+                autocomplete="off" autocapitalize="off" spellcheck="false" />
+        </div>
+    }
+}
+
+fn model_control(chosen: Model, lang: Lang, onchange: Callback<Event>) -> Html {
+    let options = Model::ALL.into_iter().map(|model| {
+        html! { <option value={model.id()} selected={model == chosen}>{ model.id() }</option> }
+    });
+    html! {
+        <div class="control">
+            <label for="history-model">{ strings::HISTORY_MODEL.get(lang) }</label>
+            <select id="history-model" class="field" {onchange}>{ for options }</select>
+        </div>
+    }
+}
+
+/// Renders the anomalies of a stored run, each above the operations that show it.
+fn anomaly_list(report: &StoredReport, lang: Lang) -> Html {
+    let anomalies = report.anomalies(lang).into_iter().map(|anomaly| {
+        let (summary, operations) = (anomaly.summary, anomaly.operations.join("\n"));
+        html! { <div class="anomaly"><p>{ summary }</p><pre>{ operations }</pre></div> }
+    });
+    html! { <>{ for anomalies }<p class="help">{ report.counts(lang) }</p></> }
 }
 
 /// Calls a method of the dialog element. A browser without modal dialogs shows the element in place.
@@ -167,12 +231,19 @@ async fn in_slices<T>(
     }
 }
 
-async fn check(input: HistoryInput, initial: &str, is_cancelled: &Cell<bool>) -> Result<Report, Failure> {
+async fn check(
+    input: HistoryInput,
+    options: &Options,
+    is_cancelled: &Cell<bool>,
+) -> Result<Checked, Failure> {
     let (history, origin) = match input {
         HistoryInput::File(file) => {
             // This should not fail: the picker and the import pass a `File`.
             let file: &File = file.0.downcast_ref().ok_or(Failure::Cancelled)?;
-            (read_file(file, initial, is_cancelled).await?, Origin::File)
+            match read_file(file, &options.initial, is_cancelled).await? {
+                Contents::Registers(history) => (history, Origin::File),
+                Contents::Workload(run) => return judge(run, options.model, is_cancelled).await,
+            }
         }
         HistoryInput::Run(run, id) => {
             // Neither step should fail: the verdicts pane passes a `SessionHandle` and a property that has a
@@ -195,10 +266,22 @@ async fn check(input: HistoryInput, initial: &str, is_cancelled: &Cell<bool>) ->
             report.add_alternative(assumption);
         }
     }
-    Ok(report)
+    Ok(Checked::Registers(Rc::new(report)))
 }
 
-async fn read_file(file: &File, initial: &str, is_cancelled: &Cell<bool>) -> Result<History, Failure> {
+async fn judge(
+    mut run: StoredRun,
+    model: Option<Model>,
+    is_cancelled: &Cell<bool>,
+) -> Result<Checked, Failure> {
+    run.model = model.unwrap_or(run.model);
+    let mut judge = Judge::new(&run);
+    let judgment =
+        in_slices(is_cancelled, move || judge.advance().transpose()).await?.map_err(Failure::Malformed)?;
+    Ok(Checked::Workload(Box::new(StoredReport { run, judgment })))
+}
+
+async fn read_file(file: &File, initial: &str, is_cancelled: &Cell<bool>) -> Result<Contents, Failure> {
     if file.size() > f64::from(MAX_FILE_MB << 20) {
         return Err(Failure::File(strings::HISTORY_ERROR_TOO_LARGE, MAX_FILE_MB as usize));
     }

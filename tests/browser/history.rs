@@ -39,6 +39,15 @@ fn dropped_or_chosen_history_is_checked() {
     page.type_text("0");
     page.click(".history h2");
     page.wait_for("document.querySelector('.history .ok')");
+    let stale = "0 :invoke :txn [[:w 1 1]]\n0 :ok :txn [[:w 1 1]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 nil]]\n";
+    with_file(&mut page, stale, drop);
+    page.wait_for("document.querySelector('.history .ok')?.textContent.includes('read-committed')");
+    page.eval(
+        "Object.assign(document.querySelector('#history-model'), { value: 'strict-serializable' })
+            .dispatchEvent(new Event('change', { bubbles: true }))",
+    );
+    page.wait_for("document.querySelector('.history .bad')");
+    assert!(text_content(&mut page, ".history .anomaly").contains("line 4: 1 :ok :txn [[:r 1 nil]]"));
     page.click(".history .close");
     page.wait_for("!document.querySelector('.history')");
     // This history exceeds the size limit for run files.

@@ -3,6 +3,7 @@
 use std::env;
 use std::ops::Range;
 
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
@@ -10,6 +11,8 @@ use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;
+use faultscope_history::stored::model_named;
+use faultscope_history::workload::transactions::Model;
 use faultscope_labs::LABS;
 use faultscope_scene::Theme;
 
@@ -39,8 +42,8 @@ pub(crate) enum Command {
     Explore(ExploreArgs),
     /// Explain a property violation, verifying each cause by replay.
     Why(WhyArgs),
-    /// Check a Jepsen or Maelstrom history, or that of a run, for linearizability.
-    #[command(after_help = "Exit codes: 0 linearizable, 1 not linearizable, 2 invalid input, 3 undecided.")]
+    /// Judge a stored Maelstrom run, or check a Jepsen history or a run for linearizability.
+    #[command(after_help = "Exit codes: 0 valid or linearizable, 1 violated, 2 invalid input, 3 undecided.")]
     History(HistoryArgs),
     /// Show what fails when each protocol rule is disabled.
     Rules(RulesArgs),
@@ -354,6 +357,9 @@ pub(crate) struct HistoryArgs {
     /// Value with which every key starts, e.g. 0 or '"text"' (default: nil).
     #[arg(long, value_name = "VALUE", conflicts_with = "run", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
+    /// Model for txn-rw-register (default: the one in jepsen.log, or read-committed).
+    #[arg(long, alias = "consistency-models", value_name = "MODEL", conflicts_with = "run", value_parser = model_parser())]
+    pub(crate) consistency_model: Option<Model>,
     /// Simulate a run and check the history of its clients.
     #[arg(long)]
     pub(crate) run: bool,
@@ -378,6 +384,10 @@ pub(crate) struct HistoryArgs {
     /// Output language.
     #[arg(long, value_enum, default_value_t = LangArg::En)]
     pub(crate) lang: LangArg,
+}
+
+fn model_parser() -> impl TypedValueParser<Value = Model> {
+    PossibleValuesParser::new(Model::ALL.map(Model::id)).try_map(|id| model_named(&id).ok_or("unknown model"))
 }
 
 #[derive(Debug, Args)]

@@ -1,4 +1,7 @@
-//! `faultscope history`: checks a history, from a file or a run, for linearizability.
+//! `faultscope history`: checks a history, from a file or a run, for linearizability or by the rules of its
+//! Maelstrom workload.
+
+mod stored;
 
 use std::fs;
 use std::io::Write;
@@ -6,7 +9,8 @@ use std::path::Path;
 
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_history::{
-    Assumption, Call, Checker, History, Operation, Outcome, ReadErrorKind, Reader, Value, Verdict, check,
+    Assumption, Call, Checker, Contents, History, Operation, Outcome, ReadError, ReadErrorKind, Reader,
+    Value, Verdict, check,
 };
 use faultscope_history_view::{Origin, Report, RunHistory, describe_error};
 use faultscope_scene::{SvgOptions, svg};
@@ -24,8 +28,33 @@ const HISTORY_FILES: [&str; 5] =
 
 /// Checks the history and prints the verdict.
 pub(crate) fn execute(args: &HistoryArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    let (history, origin) =
-        if args.run { (simulate(args)?, Origin::Run) } else { (read_file(args)?, Origin::File) };
+    if args.run {
+        return check_registers(args, simulate(args)?, Origin::Run, out);
+    }
+    let file = find_file(&args.selection.lab)?;
+    match read_file(args, &file)? {
+        Contents::Registers(history) => check_registers(args, history, Origin::File, out),
+        Contents::Workload(run) => stored::execute(args, &file, run, out),
+    }
+}
+
+/// Fails if the user gave an option that means nothing for the workload.
+fn reject_option(is_given: bool, option: &str, workload: &str) -> Result<(), CliError> {
+    if is_given {
+        return Err(CliError::Input(format!(
+            "{option} does not apply to a history of {workload}; leave it out"
+        )));
+    }
+    Ok(())
+}
+
+fn check_registers(
+    args: &HistoryArgs,
+    history: History,
+    origin: Origin,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    reject_option(args.consistency_model.is_some(), "--consistency-model", "registers")?;
     let budget = args.budget.saturating_mul(1_000_000);
     let verdict = check(&history, budget);
     let (mut report, lang) = (Report::new(history, verdict, origin), Lang::from(args.lang));
@@ -61,15 +90,21 @@ pub(crate) fn execute(args: &HistoryArgs, out: &mut dyn Write) -> Result<CliOutc
     })
 }
 
-fn read_file(args: &HistoryArgs) -> Result<History, CliError> {
-    let name = find_file(&args.selection.lab)?;
-    let text = run::read_file(&name)?;
-    Reader::new(&text).with_initial(args.initial.as_deref().unwrap_or_default()).finish().map_err(|error| {
-        let has_line =
-            !matches!(error.kind, ReadErrorKind::Empty | ReadErrorKind::Results | ReadErrorKind::Initial(_));
-        let separator = if has_line { ',' } else { ':' };
-        CliError::Input(format!("{name}{separator} {}", describe_error(&error, Lang::En)))
-    })
+fn read_file(args: &HistoryArgs, file: &str) -> Result<Contents, CliError> {
+    let text = run::read_file(file)?;
+    let mut reader = Reader::new(&text).with_initial(args.initial.as_deref().unwrap_or_default());
+    loop {
+        if let Some(contents) = reader.advance().map_err(|error| input_error(args, file, &error))? {
+            return Ok(contents);
+        }
+    }
+}
+
+fn input_error(args: &HistoryArgs, file: &str, error: &ReadError) -> CliError {
+    let has_line =
+        !matches!(error.kind, ReadErrorKind::Empty | ReadErrorKind::Results | ReadErrorKind::Initial(_));
+    let separator = if has_line { ',' } else { ':' };
+    CliError::Input(format!("{file}{separator} {}", describe_error(error, args.lang.into())))
 }
 
 /// Returns `name`, or the history in it if it is a directory.
@@ -172,6 +207,7 @@ fn value_json(value: &Value) -> Json {
         Value::Nil => Json::Null,
         Value::Integer(number) => json!(number),
         Value::Text(text) | Value::Other(text) => json!(text),
+        Value::Map(_) => json!(value.to_string()),
         Value::List(items) => items.iter().map(value_json).collect(),
     }
 }

@@ -97,6 +97,43 @@ fn directory_of_a_test_is_opened() {
     std::fs::remove_dir_all(directory).unwrap();
 }
 
+#[test]
+fn stored_run_names_its_anomaly_in_both_languages() {
+    let lost = "0 :invoke :broadcast 7\n0 :ok :broadcast 7\n0 :invoke :read nil\n0 :ok :read []\n";
+    let (code, found) = report(&["-"], lost);
+    assert_eq!((code, &found["anomalies"][0]["details"]), (Some(1), &json!({"value": 7, "count": 1})));
+    for (lang, quoted) in [("en", "line 4: 0 :ok :read []"), ("zh", "第 4 行：0 :ok :read []")] {
+        let (_, text, _) = invoke(&["history", "-", "--lang", lang], lost);
+        assert!(text.contains(quoted) && !text.contains('{'), "{text}");
+    }
+    assert_eq!(report(&["-"], &lost.replace("[]", "[7]")).0, Some(0));
+    assert_eq!(report(&["-"], &lost.replace("0 :ok :read []\n", "")).0, Some(3));
+    assert_eq!(invoke(&["history", "-", "--consistency-model", "serializable"], lost).0, Some(2));
+}
+
+#[test]
+fn directory_supplies_the_model_and_the_final_polls() {
+    let directory = std::env::temp_dir().join(format!("faultscope-maelstrom-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).unwrap();
+    let write = |file, text: &str| std::fs::write(directory.join(file), text).unwrap();
+    let code = |options: &[&str]| report(&[&[directory.to_str().unwrap()], options].concat(), "").0;
+    write(
+        "history.edn",
+        "0 :invoke :txn [[:w 1 1]]\n0 :ok :txn [[:w 1 1]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 nil]]",
+    );
+    assert_eq!(code(&[]), Some(0));
+    write("jepsen.log", " :consistency-models [:strict-serializable]\n");
+    assert_eq!((code(&[]), code(&["--consistency-model", "serializable"])), (Some(1), Some(0)));
+
+    let kafka = "0 :invoke :send [[:send 9 1]]\n0 :ok :send [[:send 9 [0 1]]]
+1 :invoke :assign [9]\n1 :ok :assign [9]\n1 :invoke :poll [[:poll]]\n1 :ok :poll [[:poll RESULT]]";
+    write("history.edn", &kafka.replace("RESULT", ""));
+    assert_eq!(code(&[]), Some(3));
+    write("history.txt", &kafka.replace("RESULT", "{9 [[0 1]]}"));
+    assert_eq!(code(&[]), Some(0));
+    std::fs::remove_dir_all(directory).unwrap();
+}
+
 /// Returns a run of each variant, and the counterexample for each rule.
 fn runs(lab: &Lab) -> Vec<String> {
     let variants = lab.variants.iter().map(|variant| match variant.info().correctness {

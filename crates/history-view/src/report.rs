@@ -14,7 +14,7 @@ const SENTENCE_CHARS: usize = 48;
 /// The number of characters shown as context before the point at which the strings in a sentence differ.
 const CONTEXT_CHARS: usize = 12;
 /// The maximum number of values or keys listed in a sentence.
-const MAX_LISTED: usize = 12;
+pub(crate) const MAX_LISTED: usize = 12;
 
 /// The origin of a history, which determines how its locations are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -217,7 +217,7 @@ fn abbreviate(value: &Value, skipped: usize) -> String {
 }
 
 /// Returns at most `length` characters after the first `skipped`, marking each cut with an ellipsis.
-fn cut(text: &str, skipped: usize, length: usize) -> String {
+pub(crate) fn cut(text: &str, skipped: usize, length: usize) -> String {
     let mut chars = text.chars().skip(skipped).map(|ch| if ch.is_control() { '\u{fffd}' } else { ch });
     let kept: String = chars.by_ref().take(length).collect();
     let ellipsis = |is_cut| if is_cut { "…" } else { "" };
@@ -270,6 +270,7 @@ pub fn describe_error(error: &ReadError, lang: Lang) -> String {
         ReadErrorKind::Field(name) => (strings::ERROR_FIELD, (*name).to_owned()),
         ReadErrorKind::Unsupported(name) => (strings::ERROR_UNSUPPORTED, name.clone()),
         ReadErrorKind::Value(text) => (strings::ERROR_VALUE, text.clone()),
+        ReadErrorKind::WorkloadValue(text) => (strings::ERROR_WORKLOAD_VALUE, text.clone()),
         ReadErrorKind::NotInvoked => (strings::ERROR_NOT_INVOKED, String::new()),
         ReadErrorKind::StillOpen(line) => (strings::ERROR_STILL_OPEN, line.to_string()),
         ReadErrorKind::Mismatch(line) => (strings::ERROR_MISMATCH, line.to_string()),

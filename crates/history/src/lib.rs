@@ -3,6 +3,7 @@
 //!
 //! [`read()`] accepts Jepsen's EDN, JSON and text logs, and Faultscope's JSON Lines. [`check()`] decides a
 //! complete history and explains a violation. [`Reader`] and [`Checker`] do the same work incrementally.
+//! A [`Reader`] also accepts the runs of Maelstrom's other workloads, which [`stored`] judges.
 //!
 //! ```
 //! use faultscope_history::{DEFAULT_BUDGET, Value, Verdict, check, read};
@@ -24,9 +25,10 @@ mod check;
 pub mod isolation;
 mod model;
 mod read;
+pub mod stored;
 pub mod workload;
 
 pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
 pub use model::{Call, Event, History, Operation, Outcome, Value};
-pub use read::{ReadError, ReadErrorKind, Reader, read};
+pub use read::{Contents, ReadError, ReadErrorKind, Reader, read};

@@ -14,8 +14,30 @@ pub enum Value {
     Text(String),
     /// A vector or list.
     List(Vec<Self>),
-    /// Anything else, such as a keyword or a map, in a printed form that is the same for equal values.
+    /// Anything else, such as a keyword or a set, in a printed form that is the same for equal values.
     Other(String),
+    /// A map or object, sorted by key.
+    Map(Vec<(Self, Self)>),
+}
+
+impl Value {
+    pub(crate) fn map(mut entries: Vec<(Self, Self)>) -> Self {
+        faultscope_core::collections::sort(&mut entries);
+        Self::Map(entries)
+    }
+
+    pub(crate) const fn integer(&self) -> Option<i64> {
+        if let Self::Integer(number) = self { Some(*number) } else { None }
+    }
+
+    /// Returns the items of a list. As in Clojure, and in the JSON that Go writes, `nil` is an empty one.
+    pub(crate) fn items(&self) -> Option<&[Self]> {
+        match self {
+            Self::Nil => Some(&[]),
+            Self::List(items) => Some(items),
+            _ => None,
+        }
+    }
 }
 
 impl fmt::Display for Value {
@@ -29,6 +51,10 @@ impl fmt::Display for Value {
                 write!(f, "[{}]", items.iter().map(Self::to_string).collect::<Vec<_>>().join(" "))
             }
             Self::Other(printed) => f.write_str(printed),
+            Self::Map(entries) => {
+                let entries: Vec<_> = entries.iter().map(|(key, value)| format!("{key} {value}")).collect();
+                write!(f, "{{{}}}", entries.join(", "))
+            }
         }
     }
 }
@@ -63,6 +89,17 @@ pub enum Outcome {
     Failed,
     /// It may take effect at any time after its invocation, even after its completion, or never.
     Unknown,
+}
+
+impl Outcome {
+    /// Returns the `type` of the completion in Jepsen.
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::Ok => "ok",
+            Self::Failed => "fail",
+            Self::Unknown => "info",
+        }
+    }
 }
 
 /// An invocation or a completion.

@@ -7,13 +7,15 @@
 mod edn;
 mod json;
 mod log;
+mod maelstrom;
 mod pairing;
 
 use self::pairing::Function;
+use crate::stored::StoredRun;
 use crate::{History, Outcome, Value};
 
-/// The number of entries read by one call of [`Reader::advance`].
-const BATCH_ENTRIES: usize = 256;
+/// The number of bytes after which one call of [`Reader::advance`] starts no further entry.
+const BATCH_BYTES: usize = 16_384;
 /// The number of characters of the input that an error quotes.
 const EXCERPT_CHARS: usize = 40;
 
@@ -59,7 +61,7 @@ pub enum ReadErrorKind {
     /// The text is a checker's report, such as Jepsen's `results.edn`.
     #[error("a checker's results, not a history")]
     Results,
-    /// The operation is a transaction, as in Elle's workloads.
+    /// The operation is a transaction, but not one of `txn-rw-register`.
     #[error("a transaction")]
     Transaction,
     /// Reads return collections such as this one, although none is ever written.
@@ -71,12 +73,15 @@ pub enum ReadErrorKind {
     /// The given initial value is malformed or does not suit the history. The error's line number is meaningless.
     #[error("invalid initial value {0}")]
     Initial(String),
-    /// This function is not one of a register or a key-value store.
+    /// This function does not belong to a supported workload, or not to that of the earlier operations.
     #[error("unsupported function {0}")]
     Unsupported(String),
     /// This value has the wrong shape for its function or for the rest of the history.
     #[error("unexpected value {0}")]
     Value(String),
+    /// This value cannot occur in the detected Maelstrom workload.
+    #[error("unexpected value {0} for the workload")]
+    WorkloadValue(String),
     /// A process completes an operation that it has not invoked.
     #[error("completion without an invocation")]
     NotInvoked,
@@ -89,9 +94,22 @@ pub enum ReadErrorKind {
 }
 
 impl ReadErrorKind {
-    fn at(self, line: u64) -> ReadError {
+    pub(crate) fn workload_value(value: &Value) -> Self {
+        Self::WorkloadValue(excerpt(&value.to_string()))
+    }
+
+    pub(crate) fn at(self, line: u64) -> ReadError {
         ReadError { line, kind: self }
     }
+}
+
+/// The history in a text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Contents {
+    /// Operations on registers or on a key-value store.
+    Registers(History),
+    /// A run of another Maelstrom workload.
+    Workload(StoredRun),
 }
 
 /// An invocation or a completion, in any format.
@@ -103,6 +121,9 @@ struct Entry {
     function: String,
     key: Option<Value>,
     value: Value,
+    /// Whether the entry belongs to the final reads, if the text tells.
+    is_final: Option<bool>,
+    time_ns: Option<i64>,
 }
 
 impl Entry {
@@ -122,7 +143,7 @@ impl Entry {
         };
         let (function, value) = (field("f"), field("value"));
         let function = function.as_ref().and_then(name);
-        if function == Some("txn") || value.as_ref().is_some_and(is_transaction) {
+        if function != Some("txn") && value.as_ref().is_some_and(is_transaction) {
             return Err(ReadErrorKind::Transaction.at(line));
         }
         let function = function.ok_or(invalid("f"))?.to_owned();
@@ -140,7 +161,18 @@ impl Entry {
         if key.is_none() && supported.is_some() && outcome.is_none() {
             reject_key_synonyms(&|name| field(name).is_some()).map_err(|kind| kind.at(line))?;
         }
-        Ok(Some(Self { line, process, outcome, function, key, value: value.unwrap_or_default() }))
+        let is_final = field("final?").map(|flag| name(&flag) == Some("true"));
+        let time_ns = field("time").as_ref().and_then(Value::integer);
+        Ok(Some(Self {
+            line,
+            process,
+            outcome,
+            function,
+            key,
+            value: value.unwrap_or_default(),
+            is_final,
+            time_ns,
+        }))
     }
 }
 
@@ -161,7 +193,7 @@ fn is_transaction(value: &Value) -> bool {
 }
 
 /// Returns the text of a keyword, symbol or string.
-fn name(value: &Value) -> Option<&str> {
+pub(crate) fn name(value: &Value) -> Option<&str> {
     match value {
         Value::Text(name) | Value::Other(name) => Some(name.strip_prefix(':').unwrap_or(name)),
         _ => None,
@@ -169,12 +201,7 @@ fn name(value: &Value) -> Option<&str> {
 }
 
 fn outcome(name: &str) -> Option<Outcome> {
-    match name {
-        "ok" => Some(Outcome::Ok),
-        "fail" => Some(Outcome::Failed),
-        "info" => Some(Outcome::Unknown),
-        _ => None,
-    }
+    [Outcome::Ok, Outcome::Failed, Outcome::Unknown].into_iter().find(|outcome| outcome.id() == name)
 }
 
 fn excerpt(text: &str) -> String {
@@ -235,7 +262,7 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Creates a reader for `text` and detects its format. The result is the same as that of [`read`].
+    /// Creates a reader for `text` and detects its format.
     pub fn new(text: &'a str) -> Self {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let mut cursor = Cursor { rest: text, line: 1 };
@@ -265,16 +292,21 @@ impl<'a> Reader<'a> {
         Self { initial: Some(initial.trim()).filter(|initial| !initial.is_empty()), ..self }
     }
 
-    /// Reads the rest of the text.
+    /// Reads the rest of the text as a history of registers.
     ///
     /// # Errors
     /// As for [`read`].
     pub fn finish(mut self) -> Result<History, ReadError> {
-        loop {
-            if let Some(history) = self.advance()? {
-                return Ok(history);
-            }
+        while self.read_batch()? {}
+        self.take_registers()
+    }
+
+    fn take_registers(&mut self) -> Result<History, ReadError> {
+        let mut entries = std::mem::take(&mut self.entries);
+        if let Format::Json(commands) = &mut self.format {
+            entries.append(&mut commands.take_entries());
         }
+        pairing::pair(entries, self.initial.map(|text| self.parse_initial(text)).transpose()?)
     }
 
     fn parse_initial(&self, text: &str) -> Result<Value, ReadError> {
@@ -288,16 +320,27 @@ impl<'a> Reader<'a> {
     /// after that.
     ///
     /// # Errors
-    /// As for [`read`].
-    pub fn advance(&mut self) -> Result<Option<History>, ReadError> {
-        for _ in 0..BATCH_ENTRIES {
+    /// Returns the first error if the text is not a valid history of a supported workload.
+    pub fn advance(&mut self) -> Result<Option<Contents>, ReadError> {
+        if self.read_batch()? {
+            return Ok(None);
+        }
+        let Some(workload) = maelstrom::detect(&self.entries) else {
+            return Ok(Some(Contents::Registers(self.take_registers()?)));
+        };
+        let mut run = maelstrom::pair(std::mem::take(&mut self.entries), workload)?;
+        if let Format::Log(log) = &self.format {
+            log.annotate(&mut run);
+        }
+        Ok(Some(Contents::Workload(run)))
+    }
+
+    /// Reads some entries, and returns whether there may be more.
+    fn read_batch(&mut self) -> Result<bool, ReadError> {
+        let unread_bytes = self.cursor.rest.len();
+        while unread_bytes - self.cursor.rest.len() < BATCH_BYTES {
             if !self.has_next()? {
-                let mut entries = std::mem::take(&mut self.entries);
-                if let Format::Json(commands) = &mut self.format {
-                    entries.append(&mut commands.take_entries());
-                }
-                let initial = self.initial.map(|text| self.parse_initial(text)).transpose()?;
-                return pairing::pair(entries, initial).map(Some);
+                return Ok(false);
             }
             let entry = match &mut self.format {
                 Format::Edn => edn::read_entry(&mut self.cursor)?,
@@ -306,7 +349,7 @@ impl<'a> Reader<'a> {
             };
             self.entries.extend(entry);
         }
-        Ok(None)
+        Ok(true)
     }
 
     /// Moves to the next entry, if there is one.

@@ -1,6 +1,6 @@
 //! The checkers of [Maelstrom's workloads](https://github.com/jepsen-io/maelstrom/blob/main/doc/workloads.md).
 //!
-//! They take operations one at a time, in real-time order, and know neither files nor the simulator. The playground's
+//! They know neither files nor the simulator. The playground's
 //! monitors and the checker of stored runs both call them.
 
 pub mod counter;

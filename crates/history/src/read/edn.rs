@@ -46,20 +46,18 @@ fn to_value(edn: &Edn<'_>) -> Value {
         Edn::Vector(items) | Edn::List(items) => Value::List(items.iter().map(to_value).collect()),
         // As in Clojure, 1.0 differs from 1, so it must not look the same.
         Edn::Double(number) => Value::Other(format!("{:?}", number.0 + 0.0)),
-        Edn::Set(items) => unordered("#{", items.iter().map(|item| to_value(item).to_string()).collect()),
+        Edn::Set(items) => {
+            // Neither the order of the items nor their being lists or vectors may matter.
+            let mut items: Vec<String> = items.iter().map(|item| to_value(item).to_string()).collect();
+            items.sort_unstable();
+            Value::Other(format!("#{{{}}}", items.join(", ")))
+        }
         Edn::Map(fields) => {
-            let field = |(key, value)| format!("{} {}", to_value(key), to_value(value));
-            unordered("{", fields.iter().map(field).collect())
+            Value::map(fields.iter().map(|(key, value)| (to_value(key), to_value(value))).collect())
         }
         Edn::Tagged(tag, inner) => Value::Other(format!("#{tag} {}", to_value(inner))),
         other => Value::Other(other.to_string()),
     }
-}
-
-/// Prints a set or map so that neither the order of its items nor their being lists or vectors matters.
-fn unordered(opener: &str, mut items: Vec<String>) -> Value {
-    items.sort_unstable();
-    Value::Other(format!("{opener}{}}}", items.join(", ")))
 }
 
 /// Copies the first form of `source`, keeping its line breaks. Returns it and its length in `source`.

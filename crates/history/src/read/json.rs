@@ -54,7 +54,10 @@ fn to_value(json: &Json) -> Value {
         Json::Null => Value::Nil,
         Json::String(text) => Value::Text(text.clone()),
         Json::Array(items) => Value::List(items.iter().map(to_value).collect()),
-        other => as_integer(other).map_or_else(|| Value::Other(canonical(other)), Value::Integer),
+        Json::Object(fields) => Value::map(
+            fields.iter().map(|(name, value)| (Value::Text(name.clone()), to_value(value))).collect(),
+        ),
+        other => as_integer(other).map_or_else(|| Value::Other(other.to_string()), Value::Integer),
     }
 }
 
@@ -62,20 +65,6 @@ fn to_value(json: &Json) -> Value {
 fn as_integer(json: &Json) -> Option<i64> {
     let is_whole = |number: &f64| number.fract() == 0.0 && number.abs() < MAX_EXACT;
     json.as_i64().or_else(|| json.as_f64().filter(is_whole).map(|number| number as i64))
-}
-
-/// Prints a value so that neither the order of fields nor the notation of numbers matters.
-fn canonical(json: &Json) -> String {
-    match json {
-        Json::Array(items) => format!("[{}]", items.iter().map(canonical).collect::<Vec<_>>().join(",")),
-        Json::Object(fields) => {
-            let field = |(name, value): (&String, _)| format!("{}:{}", Json::from(&**name), canonical(value));
-            let mut fields: Vec<String> = fields.iter().map(field).collect();
-            fields.sort_unstable();
-            format!("{{{}}}", fields.join(","))
-        }
-        other => as_integer(other).map_or_else(|| other.to_string(), |number| number.to_string()),
-    }
 }
 
 /// A parser of Faultscope's commands, each of which has one line for both its invocation and its completion.
@@ -116,6 +105,8 @@ impl CommandParser {
             function: function.to_owned(),
             key: Some(object.get("key").map(to_value).unwrap_or_default()),
             value,
+            is_final: None,
+            time_ns: None,
         };
         let (argument, result) = match pairing::function(function) {
             None if object.get("key").is_none() => {

@@ -4,6 +4,8 @@
 
 use super::{Cursor, Entry, ReadError, ReadErrorKind, edn, excerpt};
 use crate::Value;
+use crate::stored::{StoredRun, logged_model};
+use crate::workload::transactions::Model;
 
 /// The loggers through which Jepsen prints operations.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
@@ -18,13 +20,40 @@ pub(super) struct LogParser {
     may_continue: bool,
     /// Whether the log has reached the analysis, whose output may quote operations.
     is_analysis: bool,
+    /// Whether the log has reported the start of the test, but not its end.
+    is_running: bool,
+    /// Whether the log has reported Maelstrom's wait before the final reads.
+    has_recovered: bool,
+    model: Option<Model>,
 }
 
 impl LogParser {
     pub(super) fn new(text: &str) -> Self {
         let first_line = text.trim_start().lines().next().unwrap_or_default();
         let is_log = text.contains("jepsen.") && find_operation(without_timestamp(first_line)) != Some(0);
-        Self { is_log, may_continue: is_log, is_analysis: false }
+        let model = if is_log { logged_model(text) } else { None };
+        Self {
+            is_log,
+            may_continue: is_log,
+            is_analysis: false,
+            is_running: false,
+            has_recovered: false,
+            model,
+        }
+    }
+
+    /// Adds what the log's other records say about a run.
+    pub(super) fn annotate(&self, run: &mut StoredRun) {
+        (run.model, run.is_interrupted) = (self.model.unwrap_or(run.model), self.is_running);
+    }
+
+    /// Follows the phases of the test through a line of a log that is not an operation.
+    fn track_phase(&mut self, text: &str) {
+        let reports = |logger, message| self.is_log && text.contains(logger) && text.contains(message);
+        self.is_analysis |= reports("jepsen.core", "Analyzing");
+        self.is_running |= reports("jepsen.core", "Running test");
+        self.is_running &= !reports("jepsen.core", "Run complete");
+        self.has_recovered |= reports("jepsen.generator.interpreter", "Waiting for recovery");
     }
 
     /// Reads one line. Returns `None` unless it is a client's operation.
@@ -37,7 +66,7 @@ impl LogParser {
         }
         let message = if self.is_log { logged_message(text) } else { Some(text) };
         let Some(message) = message.map(without_timestamp).filter(|message| is_operation(message)) else {
-            self.is_analysis |= self.is_log && text.contains("jepsen.core") && text.contains("Analyzing");
+            self.track_phase(text);
             // Never skip an operation because of an unknown logger or prefix.
             if let Some(start) = find_operation(text).filter(|_| !self.is_analysis) {
                 return Err(ReadErrorKind::Prefix(excerpt(&text[start..])).at(line));
@@ -71,6 +100,9 @@ impl LogParser {
             "type" => Some(Value::Other(kind.to_owned())),
             "f" => Some(Value::Other(function.to_owned())),
             "value" => Some(value.clone()),
+            "final?" if self.is_running || self.has_recovered => {
+                Some(Value::Other(self.has_recovered.to_string()))
+            }
             _ => None,
         })
     }

@@ -47,6 +47,9 @@ pub(super) fn pair(entries: Vec<Entry>, initial: Option<Value>) -> Result<Histor
     let mut open: BTreeMap<Value, (usize, Function)> = BTreeMap::new();
     for (order, entry) in (1..).zip(entries) {
         let (line, event) = (entry.line, Event { order, location: entry.line });
+        if entry.function == "txn" {
+            return Err(ReadErrorKind::Transaction.at(line));
+        }
         let function = function(&entry.function);
         let function =
             function.ok_or_else(|| ReadErrorKind::Unsupported(excerpt(&entry.function)).at(line))?;
@@ -81,8 +84,8 @@ pub(super) fn pair(entries: Vec<Entry>, initial: Option<Value>) -> Result<Histor
 /// Fails if reads return only collections, although none is written: the object is a set, a list or a bank.
 fn reject_collections(history: &History) -> Result<(), ReadError> {
     let is_collection = |value: &Value| match value {
-        Value::Other(printed) => printed.starts_with('{') || printed.starts_with("#{"),
-        other => matches!(other, Value::List(_)),
+        Value::Other(printed) => printed.starts_with("#{"),
+        other => matches!(other, Value::List(_) | Value::Map(_)),
     };
     let mut first = None;
     for operation in &history.operations {
@@ -178,6 +181,7 @@ impl Pairing {
         // The completion of an update need not repeat its argument. But `false` may mean that it had no effect.
         let is_argument = match &entry.value {
             Value::Other(word) => word == "false",
+            Value::Map(_) => false,
             value => *value != Value::Nil,
         };
         if function == Function::Delete || (function != Function::Read && !is_argument) {

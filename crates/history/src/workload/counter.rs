@@ -15,7 +15,7 @@ pub enum Convergence {
     Converged,
     /// This read is not the sum of all acknowledged additions and some of those with an unknown outcome.
     Impossible(usize),
-    /// This read differs from the first.
+    /// All reads are possible sums, but this one differs from the first.
     Diverged(usize),
     /// There are too many possible sums to list.
     Undecided,
@@ -61,16 +61,13 @@ impl CounterChecker {
 
     /// Checks the values that the servers return once they have had time to converge.
     pub fn check_final_reads(&self, reads: &[i128]) -> Convergence {
-        let sums = self.possible_sums();
-        let impossible = sums.as_ref().and_then(|sums| {
-            reads.iter().position(|read| {
-                sums.get(sums.partition_point(|(_, max)| max < read)).is_none_or(|(min, _)| read < min)
-            })
+        let Some(sums) = self.possible_sums() else { return Convergence::Undecided };
+        let impossible = reads.iter().position(|read| {
+            sums.get(sums.partition_point(|(_, max)| max < read)).is_none_or(|(min, _)| read < min)
         });
         match (impossible, reads.iter().position(|read| *read != reads[0])) {
             (Some(index), _) => Convergence::Impossible(index),
             (_, Some(index)) => Convergence::Diverged(index),
-            _ if sums.is_none() => Convergence::Undecided,
             _ => Convergence::Converged,
         }
     }

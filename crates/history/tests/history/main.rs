@@ -6,3 +6,4 @@ mod generate;
 mod kafka;
 mod reading;
 mod transactions;
+mod stored;

@@ -1,0 +1,180 @@
+//! Localised descriptions of the judgment of a stored Maelstrom run.
+
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_history::Outcome;
+use faultscope_history::isolation::Dependency;
+use faultscope_history::stored::{
+    Anomaly, AnomalyKind, Judgment, Obstacle, StoredOperation, StoredRun, Workload,
+};
+use faultscope_history::workload::transactions::Model;
+
+use crate::report::{MAX_LISTED, cut};
+use crate::strings;
+
+/// The maximum number of characters of a quoted operation or value.
+const QUOTED_CHARS: usize = 120;
+
+/// A stored run with its judgment, ready to be explained.
+#[derive(Debug, PartialEq, Eq)]
+pub struct StoredReport {
+    /// The run.
+    pub run: StoredRun,
+    /// The judgment of that run.
+    pub judgment: Judgment,
+}
+
+/// The description of an anomaly.
+#[derive(Debug, PartialEq, Eq)]
+pub struct AnomalyText {
+    /// What is wrong.
+    pub summary: String,
+    /// The operations that show it, each with its line.
+    pub operations: Vec<String>,
+}
+
+impl StoredReport {
+    /// Returns the verdict in a few words.
+    pub fn headline(&self) -> LocalizedText {
+        match self.judgment.is_valid() {
+            Some(true) if self.judgment.warnings.is_empty() => strings::VALID,
+            Some(true) => strings::VALID_WITH_WARNINGS,
+            Some(false) => strings::INVALID,
+            None => strings::UNKNOWN,
+        }
+    }
+
+    /// Returns the consistency model, if the workload has one.
+    pub fn model(&self) -> Option<Model> {
+        (self.run.workload == Workload::Transactions).then_some(self.run.model)
+    }
+
+    /// Formats the number of operations, in total and per outcome.
+    pub fn counts(&self, lang: Lang) -> String {
+        let count = |outcome| self.run.count(outcome).to_string();
+        let values: [(&str, &str); 4] = [
+            ("count", &self.run.operations().len().to_string()),
+            ("ok", &count(Outcome::Ok)),
+            ("failed", &count(Outcome::Failed)),
+            ("unknown", &count(Outcome::Unknown)),
+        ];
+        strings::STORED_COUNTS.fill(lang, &values)
+    }
+
+    /// Says what was checked, and what could not be.
+    pub fn explanation(&self, lang: Lang) -> Vec<String> {
+        let judgment = &self.judgment;
+        let assumption = |line: u64| strings::ASSUMED_FINAL.fill(lang, &[("line", &line.to_string())]);
+        let sentences = [
+            Some(strings::WORKLOAD.fill(lang, &[("workload", self.run.workload.id())])),
+            self.model().map(|model| strings::MODEL.fill(lang, &[("model", model.id())])),
+            (judgment.is_valid() == Some(true)).then(|| guarantee(self.run.workload).get(lang).to_owned()),
+            judgment.obstacle.map(|obstacle| describe_obstacle(obstacle, lang)),
+            judgment.assumed_final_line.map(assumption),
+        ];
+        sentences.into_iter().flatten().collect()
+    }
+
+    /// Describes the anomalies, and then the warnings.
+    pub fn anomalies(&self, lang: Lang) -> Vec<AnomalyText> {
+        let anomalies = self.judgment.anomalies.iter().map(|anomaly| (anomaly, strings::ANOMALY));
+        let warnings = self.judgment.warnings.iter().map(|warning| match warning.kind {
+            AnomalyKind::Unavailable => (warning, strings::AVAILABILITY_WARNING),
+            _ => (warning, strings::WARNING),
+        });
+        anomalies.chain(warnings).map(|(anomaly, frame)| self.describe(anomaly, frame, lang)).collect()
+    }
+
+    fn describe(&self, anomaly: &Anomaly, frame: LocalizedText, lang: Lang) -> AnomalyText {
+        let details: Vec<_> = anomaly
+            .details
+            .iter()
+            .map(|(name, value)| (*name, cut(&value.to_string(), 0, QUOTED_CHARS)))
+            .collect();
+        let details: Vec<(&str, &str)> = details.iter().map(|(name, text)| (*name, &**text)).collect();
+        let mut text = template(anomaly.kind).fill(lang, &details);
+        let operations = anomaly.operations.iter().map(|index| &self.run.operations()[*index]);
+        let lines = operations.clone().map(|operation| operation.line().to_string());
+        for ((from, to), edge) in
+            lines.clone().zip(lines.cycle().skip(1)).zip(&anomaly.cycle).take(MAX_LISTED)
+        {
+            let sentence = match edge {
+                Some((Dependency::WriteWrite, _)) => strings::WRITE_WRITE,
+                Some((Dependency::WriteRead, _)) => strings::WRITE_READ,
+                Some((Dependency::ReadWrite, _)) => strings::READ_WRITE,
+                None => strings::REAL_TIME,
+            };
+            let key =
+                edge.as_ref().map(|(_, key)| cut(&key.to_string(), 0, QUOTED_CHARS)).unwrap_or_default();
+            text += if lang == Lang::En { " " } else { "" };
+            text += &sentence.fill(lang, &[("from", &from), ("to", &to), ("key", &key)]);
+        }
+        let ellipsis = (operations.len() > MAX_LISTED).then(|| "…".to_owned());
+        AnomalyText {
+            summary: frame.fill(lang, &[("name", anomaly.kind.id()), ("text", &text)]),
+            operations: operations
+                .take(MAX_LISTED)
+                .map(|operation| quote(operation, lang))
+                .chain(ellipsis)
+                .collect(),
+        }
+    }
+}
+
+/// Formats an operation in Jepsen's text format, after its line number.
+fn quote(operation: &StoredOperation, lang: Lang) -> String {
+    let kind = if operation.completed.is_some() { operation.outcome.id() } else { "invoke" };
+    let text = format!("{} :{kind} :{} {}", operation.process, operation.function, operation.value());
+    strings::ERROR_AT_LINE
+        .fill(lang, &[("line", &operation.line().to_string()), ("message", &cut(&text, 0, QUOTED_CHARS))])
+}
+
+fn describe_obstacle(obstacle: Obstacle, lang: Lang) -> String {
+    let (sentence, text) = match obstacle {
+        Obstacle::Truncated => (strings::TRUNCATED, String::new()),
+        Obstacle::NoSuccess(function) => (strings::NO_SUCCESS, function.to_owned()),
+        Obstacle::NoFinalReads => (strings::NO_FINAL_READS, String::new()),
+        Obstacle::FailedFinalRead(line) => (strings::FAILED_FINAL_READ, line.to_string()),
+        Obstacle::OmittedResult(line) => (strings::OMITTED_RESULT, line.to_string()),
+        Obstacle::TooLarge => (strings::TOO_LARGE, String::new()),
+    };
+    sentence.fill(lang, &[("text", &text)])
+}
+
+const fn guarantee(workload: Workload) -> LocalizedText {
+    match workload {
+        Workload::Echo => strings::VALID_ECHO,
+        Workload::UniqueIds => strings::VALID_IDS,
+        Workload::Broadcast | Workload::GrowOnlySet => strings::VALID_SET,
+        Workload::GrowOnlyCounter | Workload::PositiveNegativeCounter => strings::VALID_COUNTER,
+        Workload::Kafka => strings::VALID_KAFKA,
+        Workload::Transactions => strings::VALID_TRANSACTIONS,
+    }
+}
+
+const fn template(kind: AnomalyKind) -> LocalizedText {
+    match kind {
+        AnomalyKind::Unavailable => strings::UNAVAILABLE,
+        AnomalyKind::WrongEcho => strings::WRONG_ECHO,
+        AnomalyKind::DuplicateId => strings::DUPLICATE_ID,
+        AnomalyKind::LostElement => strings::LOST_ELEMENT,
+        AnomalyKind::UnexpectedElement => strings::UNEXPECTED_ELEMENT,
+        AnomalyKind::DuplicateElement => strings::DUPLICATE_ELEMENT,
+        AnomalyKind::OutOfBounds => strings::OUT_OF_BOUNDS,
+        AnomalyKind::ImpossibleSum => strings::IMPOSSIBLE_SUM,
+        AnomalyKind::Diverged => strings::DIVERGED,
+        AnomalyKind::GarbageRead => strings::GARBAGE_READ,
+        AnomalyKind::AbortedRead => strings::ABORTED_READ,
+        AnomalyKind::InconsistentOffsets => strings::INCONSISTENT_OFFSETS,
+        AnomalyKind::DuplicateMessage => strings::DUPLICATE_MESSAGE,
+        AnomalyKind::NonmonotonicSend => strings::NONMONOTONIC_SEND,
+        AnomalyKind::NonmonotonicPoll => strings::NONMONOTONIC_POLL,
+        AnomalyKind::PollSkip => strings::POLL_SKIP,
+        AnomalyKind::LostWrite => strings::LOST_WRITE,
+        AnomalyKind::Unseen => strings::UNSEEN,
+        AnomalyKind::AlteredTransaction => strings::ALTERED_TRANSACTION,
+        AnomalyKind::IntermediateRead => strings::INTERMEDIATE_READ,
+        AnomalyKind::InternalRead => strings::INTERNAL_READ,
+        AnomalyKind::LostUpdate => strings::LOST_UPDATE,
+        AnomalyKind::Cycle(_) => strings::CYCLE,
+    }
+}

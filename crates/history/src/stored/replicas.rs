@@ -1,0 +1,135 @@
+//! The adapters of sets and counters, whose replicas must have converged by the final reads.
+
+use super::{Adapter, Anomaly, AnomalyKind, Interner, Judgment, Obstacle, StoredOperation};
+use crate::workload::counter::{Convergence, CounterChecker};
+use crate::workload::set::{ReadAnomaly, SetChecker};
+use crate::{Outcome, ReadError, Value};
+
+#[derive(Default)]
+pub(super) struct Set {
+    first_final_read: usize,
+    checker: SetChecker<usize>,
+    elements: Interner,
+}
+
+impl Set {
+    pub(super) fn new(first_final_read: usize) -> Self {
+        Self { first_final_read, ..Self::default() }
+    }
+
+    fn check_read(&self, index: usize, read: &[u64], judgment: &mut Judgment) {
+        if let Some(anomaly) = self.checker.check_read(read) {
+            let (kind, element) = match anomaly {
+                ReadAnomaly::Unexpected(element) => (AnomalyKind::UnexpectedElement, element),
+                ReadAnomaly::Duplicate(element) => (AnomalyKind::DuplicateElement, element),
+            };
+            judgment.warn(Anomaly::new(kind, &[index]).with("value", self.elements.value(element)));
+        }
+        if index < self.first_final_read {
+            return;
+        }
+        let mut missing = self.checker.missing(read);
+        if let Some((element, addition)) = missing.next() {
+            let anomaly = Anomaly::new(AnomalyKind::LostElement, &[addition, index]);
+            let count = Value::Integer(1 + missing.count() as i64);
+            judgment.reject(anomaly.with("value", self.elements.value(element)).with("count", count));
+        }
+    }
+}
+
+impl Adapter for Set {
+    fn invoke(&mut self, _: usize, operation: &StoredOperation) -> Result<(), ReadError> {
+        if operation.function != "read" {
+            self.checker.invoke(self.elements.number(&operation.argument));
+        }
+        Ok(())
+    }
+
+    fn complete(
+        &mut self,
+        index: usize,
+        operation: &StoredOperation,
+        judgment: &mut Judgment,
+    ) -> Result<(), ReadError> {
+        if operation.is_successful("read") {
+            let elements = operation.result.items().ok_or_else(|| operation.invalid_result())?;
+            let read: Vec<u64> = elements.iter().map(|element| self.elements.number(element)).collect();
+            self.check_read(index, &read, judgment);
+        } else if operation.outcome == Outcome::Ok {
+            self.checker.acknowledge(self.elements.number(&operation.argument), index);
+        }
+        Ok(())
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Counter {
+    first_final_read: usize,
+    checker: CounterChecker,
+    /// The index and value of each successful final read.
+    final_reads: Vec<(usize, i128)>,
+}
+
+impl Counter {
+    pub(super) fn new(first_final_read: usize) -> Self {
+        Self { first_final_read, ..Self::default() }
+    }
+}
+
+fn integer(number: i128) -> Value {
+    i64::try_from(number).map_or_else(|_| Value::Other(number.to_string()), Value::Integer)
+}
+
+impl Adapter for Counter {
+    fn invoke(&mut self, index: usize, operation: &StoredOperation) -> Result<(), ReadError> {
+        if operation.function == "add" {
+            let delta = operation.argument.integer().ok_or_else(|| operation.invalid_argument())?;
+            self.checker.invoke(index as u64, delta);
+        }
+        Ok(())
+    }
+
+    fn complete(
+        &mut self,
+        index: usize,
+        operation: &StoredOperation,
+        judgment: &mut Judgment,
+    ) -> Result<(), ReadError> {
+        match operation.outcome {
+            Outcome::Ok if operation.function == "read" => {
+                let value = operation.result.integer().ok_or_else(|| operation.invalid_result())?.into();
+                let bounds = self.checker.bounds();
+                if index >= self.first_final_read {
+                    self.final_reads.push((index, value));
+                } else if !bounds.contains(&value) {
+                    let anomaly =
+                        Anomaly::new(AnomalyKind::OutOfBounds, &[index]).with("value", integer(value));
+                    judgment.warn(
+                        anomaly.with("min", integer(*bounds.start())).with("max", integer(*bounds.end())),
+                    );
+                }
+            }
+            Outcome::Ok => self.checker.acknowledge(index as u64),
+            Outcome::Failed => self.checker.fail(index as u64),
+            Outcome::Unknown => {}
+        }
+        Ok(())
+    }
+
+    fn finish(&mut self, judgment: &mut Judgment) -> bool {
+        let (indices, values): (Vec<usize>, Vec<i128>) = self.final_reads.iter().copied().unzip();
+        match self.checker.check_final_reads(&values) {
+            Convergence::Converged => {}
+            Convergence::Impossible(read) => judgment.reject(
+                Anomaly::new(AnomalyKind::ImpossibleSum, &[indices[read]])
+                    .with("value", integer(values[read]))
+                    .with("sum", integer(self.checker.acknowledged_sum())),
+            ),
+            Convergence::Diverged(read) => {
+                judgment.warn(Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]))
+            }
+            Convergence::Undecided => judgment.obstacle = judgment.obstacle.or(Some(Obstacle::TooLarge)),
+        }
+        true
+    }
+}

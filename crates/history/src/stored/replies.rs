@@ -1,0 +1,52 @@
+//! The adapters of `echo` and `unique-ids`, whose replies are judged as they arrive.
+
+use super::{Adapter, Anomaly, AnomalyKind, Judgment, StoredOperation};
+use crate::read::name;
+use crate::workload::echo::is_echoed;
+use crate::workload::unique_ids::IdChecker;
+use crate::{Outcome, ReadError, Value};
+
+pub(super) struct Echo;
+
+impl Adapter for Echo {
+    fn complete(
+        &mut self,
+        index: usize,
+        operation: &StoredOperation,
+        judgment: &mut Judgment,
+    ) -> Result<(), ReadError> {
+        if operation.outcome != Outcome::Ok {
+            judgment.reject(Anomaly::new(AnomalyKind::Unavailable, &[index]));
+            return Ok(());
+        }
+        let Value::Map(body) = &operation.result else { return Err(operation.invalid_result()) };
+        let echo = body.iter().find(|(key, _)| name(key) == Some("echo")).map(|(_, echo)| echo);
+        if !is_echoed(&operation.argument, echo) {
+            judgment.reject(
+                Anomaly::new(AnomalyKind::WrongEcho, &[index]).with("payload", operation.argument.clone()),
+            );
+        }
+        Ok(())
+    }
+}
+
+#[derive(Default)]
+pub(super) struct UniqueIds(IdChecker<usize>);
+
+impl Adapter for UniqueIds {
+    fn complete(
+        &mut self,
+        index: usize,
+        operation: &StoredOperation,
+        judgment: &mut Judgment,
+    ) -> Result<(), ReadError> {
+        if operation.outcome != Outcome::Ok {
+            judgment.warn(Anomaly::new(AnomalyKind::Unavailable, &[index]));
+        } else if let Some(first) = self.0.record(&operation.result.to_string(), index) {
+            judgment.reject(
+                Anomaly::new(AnomalyKind::DuplicateId, &[first, index]).with("id", operation.result.clone()),
+            );
+        }
+        Ok(())
+    }
+}
