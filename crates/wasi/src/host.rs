@@ -113,10 +113,10 @@ impl Host {
         match call {
             Call::Arguments => guest.write_u32(first, second).and(guest.write(second, PROGRAM_NAME))?,
             Call::ArgumentSizes => {
-                guest.write_u32(first, 1).and(guest.write_u32(second, PROGRAM_NAME.len() as u32))?
+                guest.write_u32(first, 1).and(guest.write_u32(second, PROGRAM_NAME.len() as u32))?;
             }
             Call::ClockResolution => {
-                self.origin_ns(first).and_then(|_| guest.write(second, &time::TICK_NS.to_le_bytes()))?
+                self.origin_ns(first).and_then(|_| guest.write(second, &time::TICK_NS.to_le_bytes()))?;
             }
             Call::ClockTime => guest.write(second, &self.read_clock_ns(first)?.to_le_bytes())?,
             Call::DescriptorStatus => guest.write(second, &descriptor_status(*self.flags(first)?))?,

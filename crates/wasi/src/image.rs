@@ -17,20 +17,18 @@ impl Image {
         Self(vec![None; page_count as usize])
     }
 
-    /// Copies the first `page_count` pages of `memory`. Also returns the number of bytes allocated for them.
-    pub(crate) fn capture(memory: &dyn Memory, page_count: u32, initial: &Self) -> (Self, usize) {
+    /// Copies the first `page_count` pages of `memory`.
+    pub(crate) fn capture(memory: &dyn Memory, page_count: u32, initial: &Self) -> Self {
         let (mut page, zeros) = (vec![0; PAGE_LEN], vec![0; PAGE_LEN]);
-        let mut size_bytes = 0;
         let pages = (0..page_count).map(|index| {
             memory.read(index * PAGE_BYTES, &mut page);
             let original = initial.0.get(index as usize).cloned().flatten();
             if page == original.as_deref().unwrap_or(&zeros) {
                 return original;
             }
-            size_bytes += PAGE_LEN;
             Some(page.as_slice().into())
         });
-        (Self(pages.collect()), size_bytes)
+        Self(pages.collect())
     }
 
     pub(crate) fn page_count(&self) -> u32 {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::engine::{FUEL, Machine, STACK, START};
 use crate::host::Host;
 use crate::image::Image;
-use crate::{EngineError, Module, PAGE_BYTES};
+use crate::{EngineError, Module};
 
 /// The number of calls to `sched_yield` in one run from which a program counts as spinning.
 const SPINNING_YIELDS: u32 = 100;
@@ -63,14 +63,6 @@ pub struct Snapshot {
     globals: Vec<i64>,
     host: Host,
     position: Position,
-    size_bytes: usize,
-}
-
-impl Snapshot {
-    /// Returns the size of the pages of memory that the snapshot does not share with its module.
-    pub fn size_bytes(&self) -> usize {
-        self.size_bytes
-    }
 }
 
 /// A program with its own memory and environment.
@@ -119,7 +111,6 @@ impl Instance {
             globals: self.initial_globals.clone(),
             host: Host::new(seed, self.module.image.page_count(), true),
             position: Position::Entry(START),
-            size_bytes: 0,
         })
     }
 
@@ -155,26 +146,14 @@ impl Instance {
         Output { stdout, stderr, fuel: (fuel - remaining.max(0)) as u32, state }
     }
 
-    /// Returns the size of the program's linear memory.
-    pub fn memory_bytes(&self) -> usize {
-        (self.host.page_count * PAGE_BYTES) as usize
-    }
-
     /// Copies the program's state. Returns `None` unless [`Module::is_go`].
     pub fn snapshot(&mut self) -> Option<Snapshot> {
         if !self.module.is_go() {
             return None;
         }
-        let (image, size_bytes) =
-            Image::capture(&*self.machine.memory(), self.host.page_count, &self.module.image);
+        let image = Image::capture(&*self.machine.memory(), self.host.page_count, &self.module.image);
         let globals = (0..self.module.global_count).map(|index| self.machine.global(index)).collect();
-        Some(Snapshot {
-            image: Arc::new(image),
-            globals,
-            host: self.host.clone(),
-            position: self.position,
-            size_bytes,
-        })
+        Some(Snapshot { image: Arc::new(image), globals, host: self.host.clone(), position: self.position })
     }
 
     /// Returns to a snapshot, which must be of an instance of the same module.

@@ -123,13 +123,13 @@ impl<'a> Body<'a> {
             match *instruction {
                 Instruction::Loop => charge(code, added.fuel, 1),
                 Instruction::Call(callee) => {
-                    _ = code.local_get(stack).global_set(added.stack).call(shifted(callee))
+                    _ = code.local_get(stack).global_set(added.stack).call(shifted(callee));
                 }
                 Instruction::CallIndirect => _ = code.local_get(stack).global_set(added.stack),
                 Instruction::MemorySize => _ = code.call(added.memory_size),
                 Instruction::MemoryGrow => _ = code.call(added.memory_grow),
                 Instruction::Bulk => {
-                    charge_local(code.local_tee(length), added.fuel, length, BYTES_PER_FUEL.ilog2())
+                    charge_local(code.local_tee(length), added.fuel, length, BYTES_PER_FUEL.ilog2());
                 }
             }
         }

@@ -71,7 +71,7 @@ impl<'a> Sections<'a> {
                 self.types = types.into_iter_err_on_gc_types().collect::<Result<_, _>>()?;
             }
             Payload::ImportSection(imports) => {
-                imports.into_imports().try_for_each(|it| self.add_import(it?))?
+                imports.into_imports().try_for_each(|it| self.add_import(it?))?;
             }
             Payload::FunctionSection(functions) => {
                 for function in functions {
@@ -86,7 +86,7 @@ impl<'a> Sections<'a> {
                 return Err(UnsupportedFeature("multi-memory"));
             }
             Payload::MemorySection(memories) => {
-                memories.into_iter().try_for_each(|it| self.add_memory(it?))?
+                memories.into_iter().try_for_each(|it| self.add_memory(it?))?;
             }
             Payload::GlobalSection(globals) => {
                 self.global_section = &bytes[globals.range()];
@@ -97,7 +97,7 @@ impl<'a> Sections<'a> {
                 self.start = functions.find(|it| it.name == "_start").ok_or(ModuleError::NoStart)?.index;
             }
             Payload::ElementSection(elements) => {
-                elements.into_iter().try_for_each(|it| self.add_element(it?))?
+                elements.into_iter().try_for_each(|it| self.add_element(it?))?;
             }
             Payload::CodeSectionEntry(body) => self.bodies.push(body),
             Payload::DataSection(segments) => segments.into_iter().try_for_each(|it| self.add_data(it?))?,

@@ -172,7 +172,6 @@ fn a_restarted_instance_equals_a_new_one() {
 fn a_snapshot_continues_equally_in_a_smaller_or_larger_memory_on_any_engine() {
     let modules = load_on_each_engine(&go(STATEFUL));
     let mut original = Instance::new(&modules[0], 1).unwrap();
-    assert_eq!(original.snapshot().unwrap().size_bytes(), 0);
     steps(&mut original, 0..2);
     let snapshot = original.snapshot().unwrap();
     let expected = steps(&mut original, 2..5);
@@ -180,7 +179,6 @@ fn a_snapshot_continues_equally_in_a_smaller_or_larger_memory_on_any_engine() {
         let mut instance = Instance::new(module, 9).unwrap();
         for _ in 0..2 {
             instance.restore(&snapshot).unwrap();
-            assert_eq!(instance.memory_bytes(), 4 << 16);
             assert_eq!(steps(&mut instance, 2..5), expected);
         }
     }
