@@ -106,9 +106,18 @@ fn write_report(
     let title = search.session().lab().property(id).map_or(id, |strings| strings.title.get(lang));
     let step_label =
         search.verdict().step_and_time().map(|(step, _)| format!(" [{step}]")).unwrap_or_default();
-    writeln!(out, "{title}{step_label}: {}", search.describe_violation(lang))?;
+    writeln!(
+        out,
+        "{title}{step_label}: {}",
+        search.session().aliases().apply(&search.describe_violation(lang))
+    )?;
     for (number, cause) in (1..).zip(&explanation.causes) {
-        writeln!(out, "{number}. [{}] {}", cause.step(), search.describe_cause(cause, lang))?;
+        writeln!(
+            out,
+            "{number}. [{}] {}",
+            cause.step(),
+            search.session().aliases().apply(&search.describe_cause(cause, lang))
+        )?;
     }
     writeln!(out, "{}", search.describe_verification(explanation, lang))
 }
@@ -125,7 +134,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "verdict": verdict,
         "step": search.verdict().step_and_time().map(|(step, _)| step),
         "at_us": search.verdict().step_and_time().map(|(_, at_us)| at_us),
-        "finding": search.describe_violation(lang),
+        "finding": search.session().aliases().apply(&search.describe_violation(lang)),
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
@@ -136,7 +145,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
 fn cause_json(search: &CauseSearch, cause: &Cause, lang: Lang) -> Value {
     let part = |part: &faultscope_framework::analysis::explain::CauseFactor| json!({"step": part.step, "at_us": part.at_us, "kind": change_kind_name(&part.change)});
     json!({
-        "words": search.describe_cause(cause, lang),
+        "words": search.session().aliases().apply(&search.describe_cause(cause, lang)),
         "parts": cause.factors.iter().map(part).collect::<Vec<_>>(),
         "without": search.counterfactual(cause).map(|spec| format!("#{spec}")),
     })

@@ -192,7 +192,10 @@ fn branch_label(main: &Session, session: &Session, lang: Lang) -> String {
     let actions = session.run().actions();
     let has_same_actions = |id| main.branch_spec(id).is_some_and(|spec| spec.actions == actions);
     let found = main.branches().into_iter().find(|branch| has_same_actions(branch.id));
-    found.map_or_else(|| session.variant().info().title.get(lang).to_owned(), |branch| branch.title(lang))
+    found.map_or_else(
+        || session.variant().info().title.get(lang).to_owned(),
+        |branch| session.branch_title(&branch, lang),
+    )
 }
 
 /// Display data for two compared runs.

@@ -30,7 +30,7 @@ mod typed_view;
 mod world;
 
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
-pub use config::SimConfig;
+pub use config::{SERVICE_ROLE, SimConfig};
 pub use hash::{KeyedRandom, StableHasher, stable_hash};
 pub use monitor::{
     FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,

@@ -264,8 +264,9 @@ impl FaultGenerator<'_> {
     }
 
     fn servers_in_zone(&self, zone: u16) -> Vec<NodeId> {
-        let node_specs =
-            self.config.nodes.iter().filter(|node_spec| node_spec.zone == zone && !node_spec.id.is_client());
+        let node_specs = self.config.nodes.iter().filter(|node_spec| {
+            node_spec.zone == zone && !node_spec.id.is_client() && !self.config.is_service(node_spec.id)
+        });
         node_specs.map(|node_spec| node_spec.id).collect()
     }
 

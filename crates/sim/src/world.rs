@@ -373,14 +373,23 @@ impl World {
         &self.config
     }
 
-    /// Returns all nodes: servers, then clients, each sorted by number.
+    /// Returns all nodes: servers, then services, then clients, each sorted by number.
     pub fn nodes(&self) -> impl Iterator<Item = &Node> {
         self.servers.iter().chain(&self.clients).map(AsRef::as_ref)
     }
 
     /// Returns the servers, sorted by number.
     pub fn servers(&self) -> impl ExactSizeIterator<Item = &Node> {
-        self.servers.iter().map(AsRef::as_ref)
+        self.servers[..self.server_count()].iter().map(AsRef::as_ref)
+    }
+
+    /// Returns the nodes with the [`SERVICE_ROLE`](crate::SERVICE_ROLE), sorted by number.
+    pub fn services(&self) -> impl ExactSizeIterator<Item = &Node> {
+        self.servers[self.server_count()..].iter().map(AsRef::as_ref)
+    }
+
+    fn server_count(&self) -> usize {
+        self.servers.iter().rposition(|node| !self.config.is_service(node.id)).map_or(0, |last| last + 1)
     }
 
     /// Returns the clients, sorted by number.
@@ -1006,7 +1015,7 @@ impl EffectContext<'_> {
 
     fn send(&mut self, node: &mut Node, to: NodeId, body: Payload, step: &mut Step) {
         let (seed, now_us, from) = (self.config.seed, self.now_us, node.id);
-        let network = self.network;
+        let (config, network) = (self.config, self.network);
         let is_manual = self.is_manual;
         let stream_id = link_stream_id(from, to);
         let link = node.link(to);
@@ -1018,6 +1027,7 @@ impl EffectContext<'_> {
             let probability_ppm = override_ppm.unwrap_or(probability_ppm);
             !is_manual
                 && probability_ppm > 0
+                && (override_ppm.is_some() || !(config.is_service(from) || config.is_service(to)))
                 && KeyedRandom::new(seed, purpose, stream_id, ordinal).chance_ppm(probability_ppm)
         };
         let latency = overrides.and_then(|overrides| overrides.latency.as_ref()).unwrap_or(&network.latency);

@@ -143,6 +143,10 @@ impl DiagramCanvas {
         let frame = self.frame(session, options);
         let mut scene = self.build_scene(session.into(), &frame);
         options.highlight.outline(&mut scene, session);
+        if let Some((from, to)) = self.gesture.borrow().line() {
+            let positions = node_centers(&scene);
+            draw_partition_line(&mut scene, from, to, &positions, &session.aliases());
+        }
         self.present(scene, session.cursor_position(), options);
     }
 
@@ -165,11 +169,7 @@ impl DiagramCanvas {
     }
 
     /// Paints the scene at `position`, with any movements under way, and keeps it for hit testing.
-    pub(crate) fn present(&self, mut scene: Scene, position: CursorPosition, options: &PaintOptions) {
-        if let Some((from, to)) = self.gesture.borrow().line() {
-            let positions = node_centers(&scene);
-            draw_partition_line(&mut scene, from, to, &positions);
-        }
+    pub(crate) fn present(&self, scene: Scene, position: CursorPosition, options: &PaintOptions) {
         let before_us = self.motion_time_us.replace(options.motion_time_us);
         // A dragged node follows the pointer at once.
         let now_us = options.motion_time_us.filter(|_| self.dragged.get().is_none());

@@ -103,7 +103,7 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListE
 
 /// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
-    let (name, id) = (session.node_name(node, lang), node.to_string());
+    let (name, id) = (session.node_name(node, lang), session.aliases().get(node));
     if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
 }
 

@@ -175,12 +175,16 @@ fn title_and_names(draft: &Draft, session: &Session, editor: &Editor, lang: Lang
     let name = |node: &faultscope_sim::Node| {
         let id = node.id.to_string();
         let value = draft.names.iter().find(|(known, _)| *known == id).map(|(_, name)| name.clone());
-        let key = id.clone();
         let oninput = editor.on_input(move |draft, value| {
-            draft.names.retain(|(known, _)| *known != key);
-            draft.names.push((key.clone(), value.to_owned()));
+            draft.names.retain(|(known, _)| *known != id);
+            draft.names.push((id.clone(), value.to_owned()));
         });
-        field(id, value.unwrap_or_default(), session.node_name(node.id, lang), oninput)
+        field(
+            session.aliases().get(node.id),
+            value.unwrap_or_default(),
+            session.node_name(node.id, lang),
+            oninput,
+        )
     };
     let on_title = editor.on_input(|draft, value| value.clone_into(&mut draft.title));
     html! {

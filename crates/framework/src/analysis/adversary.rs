@@ -240,10 +240,14 @@ impl Adversary<'_> {
     /// Simulates until a step that `is_awaited`, and returns it, or else for `max_us`.
     fn wait_for(&mut self, max_us: u64, is_awaited: &dyn Fn(&Traffic, &Step) -> bool) -> Option<Step> {
         let (deadline_us, mut found) = (self.now_us + max_us, None);
+        let config = self.execution.run.config().clone();
         while found.is_none() && !self.execution.has_violation() {
             let has_played = self.execution.observe(deadline_us, 1, &mut |step| {
-                self.traffic.record(step);
-                found = is_awaited(&self.traffic, step).then(|| step.clone());
+                // Services never fail, so their messages are hidden from the strategies.
+                let mut step = step.clone();
+                step.sent.retain(|sent| !config.is_service(sent.from) && !config.is_service(sent.to));
+                self.traffic.record(&step);
+                found = is_awaited(&self.traffic, &step).then_some(step);
             });
             if !has_played {
                 break;

@@ -123,6 +123,10 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
             ));
         }
     }
+    // A service keeps its data in memory.
+    if applied().any(|action| matches!(action, Action::Crash { node, .. } if config.is_service(*node))) {
+        kinds.push(FaultKind::LostDisk);
+    }
     kinds.retain(|kind| !assumptions.faults.contains(kind));
     sort(&mut kinds);
     kinds.dedup();
@@ -299,7 +303,11 @@ fn peak_servers_down<'a>(
         match *action {
             Action::Crash { node, .. } if !node.is_client() => _ = recovered_at_us.insert(node, u64::MAX),
             Action::Zone { zone, node_action: NodeAction::Crash } => {
-                for node in config.nodes.iter().filter(|node| node.zone == zone && !node.id.is_client()) {
+                for node in config
+                    .nodes
+                    .iter()
+                    .filter(|node| node.zone == zone && !node.id.is_client() && !config.is_service(node.id))
+                {
                     recovered_at_us.insert(node.id, u64::MAX);
                 }
             }

@@ -7,7 +7,7 @@ use crate::analysis::shrink::ShrunkRun;
 use crate::lab::Lab;
 use crate::lab::coding_task::{FailureTrace, TracedStep};
 use crate::lab::i18n::Lang;
-use crate::run::session::Session;
+use crate::run::session::{Aliases, Session};
 
 /// The description of a shrunk failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,12 +21,16 @@ pub struct FailureReport {
 impl FailureReport {
     /// Replays a run that violates the property `id`. There are no steps unless its variant is a coding task.
     pub fn new(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Self {
-        let FailureTrace { detail, steps } = trace(lab, id, shrunk, lang).unwrap_or_default();
+        let FailureTrace { detail, mut steps } = trace(lab, id, shrunk, lang).unwrap_or_default();
         let mut message = describe_failure(lab, id, shrunk, lang);
         if let Some(detail) = detail {
             message = message + if lang == Lang::En { "; " } else { "；" } + &detail;
         }
-        Self { message, steps }
+        let aliases = Aliases::of_run(lab, &shrunk.run);
+        for step in &mut steps {
+            step.text = aliases.apply(&step.text);
+        }
+        Self { message: aliases.apply(&message), steps }
     }
 
     /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.

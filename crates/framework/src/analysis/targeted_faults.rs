@@ -295,19 +295,21 @@ impl FaultInjector<'_> {
     ) -> Option<FaultTrigger> {
         let deadline_us = deadline_us.min(self.nemesis.window_us.end);
         let (events, mut found) = (&mut self.events, None);
+        let config = self.run.config().clone();
+        let can_fail = |id: &NodeId| !config.is_service(*id);
         while found.is_none() && self.run.len() < self.max_steps {
             let played = self.run.play_with_observer(deadline_us, 1, |_, step| {
-                let Some(node) = step.node else { return };
+                let Some(node) = step.node.filter(can_fail) else { return };
                 for name in event_names(step) {
                     let occurrences = events.entry((name, node)).or_default();
                     if found.is_none() && is_awaited(name, node, step.at_us - occurrences.last_us) {
-                        let sent = step.sent.iter();
+                        let sent = step.sent.iter().filter(|sent| can_fail(&sent.to));
                         let ids =
                             sent.map(|sent| MessageId { from: node, to: sent.to, ordinal: sent.ordinal });
                         found = Some(FaultTrigger {
                             at_us: step.at_us,
                             node,
-                            from: step.from,
+                            from: step.from.filter(can_fail),
                             sent: ids.collect(),
                         });
                     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run,
+    Action, ActionTime, DiskConfig, FaultKind, Latency, Nemesis, NetworkConfig, NodeSpec, Run, SERVICE_ROLE,
     ScheduledAction, SimConfig,
 };
 
@@ -78,6 +78,7 @@ pub fn build_config(variant: &dyn Variant, settings: &Settings, seed: u64, manua
         cluster
             .nodes
             .iter()
+            .filter(|node_config| node_config.role != SERVICE_ROLE)
             .map(|node_config| node_config.id)
             .filter(|id| id.is_client() == clients)
             .collect()
@@ -116,8 +117,10 @@ fn assign_zones(mut node_configs: Vec<NodeSpec>, zones: u64) -> Vec<NodeSpec> {
         return node_configs;
     }
     for is_client in [false, true] {
-        let mut group: Vec<&mut NodeSpec> =
-            node_configs.iter_mut().filter(|node_config| node_config.id.is_client() == is_client).collect();
+        let mut group: Vec<&mut NodeSpec> = node_configs
+            .iter_mut()
+            .filter(|node_config| node_config.id.is_client() == is_client && node_config.role != SERVICE_ROLE)
+            .collect();
         let count = group.len() as u64;
         for (index, node_config) in group.iter_mut().enumerate() {
             node_config.zone = (index as u64 * zones / count) as u16;
@@ -134,7 +137,11 @@ pub fn validate_actions(config: &SimConfig, actions: &[ScheduledAction]) -> Resu
     let mut servers = config.servers.len();
     for scheduled in actions {
         validate_action(config, &scheduled.action, |id| {
-            if id.is_client() { config.clients.contains(&id) } else { usize::from(id.number()) <= servers }
+            if id.is_client() {
+                config.clients.contains(&id)
+            } else {
+                usize::from(id.number()) <= servers || config.is_service(id)
+            }
         })?;
         if matches!(scheduled.action, Action::Join(_)) {
             servers += 1;
@@ -173,7 +180,7 @@ pub(crate) fn validate_action(
             exists(*node) || usize::from(node.number()) <= config.max_servers && !node.is_client()
         };
         let mut named = words.iter().skip(1).filter_map(|word| word.parse::<NodeId>().ok());
-        if let Some(node) = named.find(|node| !can_exist(node)) {
+        if let Some(node) = named.find(|node| !can_exist(node) || config.is_service(*node)) {
             return Err(OpenError::UnknownNode(action.to_string(), node));
         }
     }

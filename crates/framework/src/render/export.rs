@@ -53,7 +53,7 @@ use crate::lab::units::format_seconds;
 use crate::render::diagram;
 use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;
-use crate::run::session::Session;
+use crate::run::session::{Aliases, Session};
 use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 use crate::strings;
@@ -292,7 +292,10 @@ fn note_value(session: &Session, note: &Payload) -> Value {
     if note.is_decision() {
         fields.insert("decision".into(), true.into());
     }
-    fields.insert("words".into(), session.variant().describe_note(note, Lang::En).into());
+    fields.insert(
+        "words".into(),
+        session.aliases().apply(&session.variant().describe_note(note, Lang::En)).into(),
+    );
     Value::Object(fields)
 }
 
@@ -405,6 +408,7 @@ fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
 #[derive(Clone)]
 pub struct RunSummary {
     lab: &'static Lab,
+    aliases: Aliases,
     /// The run spec.
     pub run: String,
     /// The number of steps covered.
@@ -470,6 +474,7 @@ pub fn summary(session: &Session, last: u64) -> RunSummary {
     let result = |property: &Property| PropertyResult::new(context, property, &sim_state, end_us, is_over);
     RunSummary {
         lab: session.lab(),
+        aliases: session.aliases(),
         run: session.spec_without_cursor().to_string(),
         steps: last,
         now_us: sim_state.world.now_us(),
@@ -519,11 +524,11 @@ impl RunSummary {
                 if let Some(evidence) = result.reportable_evidence() {
                     fields.insert(
                         "finding".into(),
-                        self.lab.describe_evidence(result.id, evidence, Lang::En).into(),
+                        self.aliases.apply(&self.lab.describe_evidence(result.id, evidence, Lang::En)).into(),
                     );
                 }
                 if let Some(reason) = result.reason(Lang::En) {
-                    fields.insert("reason".into(), reason.into());
+                    fields.insert("reason".into(), self.aliases.apply(&reason).into());
                 }
                 Value::Object(fields)
             })
@@ -649,7 +654,7 @@ impl RunSummary {
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("reason", &detail)]));
+            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("reason", &self.aliases.apply(&detail))]));
         }
         if !result.is_claimed {
             line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));

@@ -3,6 +3,7 @@
 //! A session holds a run and a cursor, which is a step and a virtual time at or after that step. Views show
 //! the state at the cursor, whereas verdicts cover everything simulated so far.
 
+mod aliases;
 mod branch_state;
 mod branches;
 mod node_names;
@@ -11,6 +12,7 @@ mod run_until;
 
 use std::sync::Arc;
 
+pub use aliases::Aliases;
 use branch_state::BranchState;
 pub use branch_state::CursorPosition;
 use branches::BranchTree;
@@ -110,7 +112,7 @@ pub enum SessionEvent {
     /// The link's fingerprint does not match: the same run spec behaved differently when it was created.
     BehaviorChanged,
     /// The branch limit was exceeded and this branch was evicted. The oldest unnamed branch goes first.
-    BranchDropped(Box<BranchInfo>),
+    BranchDropped(Box<BranchInfo>, i18n::LocalizedString),
     /// The run spec sets a key that this variant lacks. Holds the key and the variant id.
     InapplicableSetting(String, &'static str),
     /// The first setting has no effect because of the second. Both are written as `key=value`.
@@ -131,8 +133,8 @@ impl SessionEvent {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::BehaviorChanged => strings::NOTICE_FINGERPRINT.get(lang).to_owned(),
-            Self::BranchDropped(branch) => strings::NOTICE_BRANCH_EVICTED
-                .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", &branch.title(lang))]),
+            Self::BranchDropped(_, title) => strings::NOTICE_BRANCH_EVICTED
+                .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", title.get(lang))]),
             Self::InapplicableSetting(key, variant) => {
                 strings::NOTICE_UNUSED_SETTING.fill(lang, &[("key", key), ("variant", variant)])
             }
@@ -656,7 +658,12 @@ impl Session {
         self.with_node_names(&self.describe_step_with_ids(step, lang), lang)
     }
 
-    fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {
+    /// Describes a command or reply for use in quotation marks, within which aliases are not applied later.
+    pub(crate) fn quotable_command(&self, body: &faultscope_sim::Payload, lang: Lang) -> String {
+        self.aliases().apply(&self.variant.describe_command(body, lang))
+    }
+
+    pub(crate) fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {
         let description = self.describe_trigger(step, lang);
         let notes: Vec<String> =
             step.notes.iter().map(|note| self.variant.describe_note(note, lang)).collect();
@@ -689,10 +696,10 @@ impl Session {
                 &[("message", &self.variant.describe_message(body, true)), ("from", &from)],
             ),
             (StepKind::Command, Some(body)) => {
-                localize(strings::EVENT_COMMAND, &[("command", &self.variant.describe_command(body, lang))])
+                localize(strings::EVENT_COMMAND, &[("command", &self.quotable_command(body, lang))])
             }
             (StepKind::Reply, Some(body)) => {
-                localize(strings::EVENT_REPLY, &[("reply", &self.variant.describe_command(body, lang))])
+                localize(strings::EVENT_REPLY, &[("reply", &self.quotable_command(body, lang))])
             }
             (StepKind::Timer, _) => localize(
                 strings::EVENT_TIMER,

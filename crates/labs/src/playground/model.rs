@@ -9,10 +9,11 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{CommandSchema, ParsedCommand, Setting, Settings, engine_settings};
 use faultscope_sandbox::Program;
-use faultscope_sim::{ParseCommandError, Property, StepKind, TypedFactory};
+use faultscope_sim::{ParseCommandError, Property, SERVICE_ROLE, StepKind, TypedFactory};
 
 use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE, next_request};
 use super::protocol::server::Call;
+use super::protocol::service::ServiceKind;
 use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{Challenge, Operation, Params, Request, abbreviate};
 use super::strings::{command_name, setting};
@@ -81,7 +82,9 @@ pub(super) fn handler_call(
     let argument = match &server.call {
         Call::Init => String::new(),
         Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),
-        Call::OnMessage(from, body) => format!(r#"{{"src":"{from}","body":{}}}"#, abbreviate(body, 400)),
+        Call::OnMessage(from, body) => {
+            format!(r#"{{"src":"{}","body":{}}}"#, world.params()?.name_of(*from), abbreviate(body, 400))
+        }
         Call::OnTimer(name) => name.to_string(),
     };
     Some(HandlerCall {
@@ -124,18 +127,22 @@ impl LabModel for ChallengeModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
         let servers = settings.read(setting::SERVERS);
+        let source = settings.binary_digest().is_none().then(|| self.task.source(settings));
+        let services = ServiceKind::offered(self.challenge, source.as_deref());
+        let groups = [(servers, 0), (services.len() as u16, SERVICE_ROLE)];
         let params = Params {
             challenge: self.challenge,
             program: settings
                 .binary_digest()
                 .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
             servers,
+            services,
             update_window: settings.read_offered(setting::UPDATE_WINDOW).unwrap_or(0),
             timeout_us: settings.read(setting::TIMEOUT_US),
         };
         let workload = Some(settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request));
         let factory = TypedFactory { params: Arc::new(params), workload, parse_command: self.parse_command };
-        ClusterSpec::new(&[(servers, 0)], settings.read(setting::CLIENTS), factory)
+        ClusterSpec::new(&groups, settings.read(setting::CLIENTS), factory)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {

@@ -21,6 +21,7 @@ pub(super) const CHECKS: &[Check] = &[
     per_lab!(small_diagrams_keep_each_nodes_data),
     per_lab!(small_diagrams_never_cut_off_a_value),
     once!(small_diagrams_keep_the_main_values),
+    once!(playground_services_and_large_clusters_are_legible),
     per_lab!(uniquely_named_nodes_do_not_show_their_ids),
     per_lab!(diagrams_aggregate_at_the_largest_settings),
     per_lab!(diagrams_are_the_same_after_seeking_back),
@@ -69,6 +70,25 @@ fn diagrams_are_legible(lab: &'static Lab) {
         }
     }
     assert!(problems.is_empty(), "{problems:#?}");
+}
+
+fn playground_services_and_large_clusters_are_legible() {
+    let source = "export function onMessage(node, msg) {
+        if (msg.src[0] !== 'c') return;
+        for (const service of ['seq-kv', 'lin-kv', 'lww-kv']) {
+            node.send(service, { type: 'write', key: `a long key of ${node.id}`, value: msg });
+            node.send(service, { type: 'read', key: 'a long key of n1' });
+        }
+        node.reply(msg, { type: `${msg.body.type}_ok`, value: 0 });
+    }";
+    let code =
+        faultscope_framework::lab::code_setting::encode(source).expect("the program should fit a link");
+    for servers in [1, 3, 5, 9, 25] {
+        let spec = format!("playground:g-counter;r1;s1;servers={servers};code={code};@900000crash.n1");
+        let mut session = faultscope_labs::open(&spec).expect("the run should open");
+        session.advance(1_000_000, 1_000);
+        assert_eq!(layout_problems(&session, session.now_us(), true), [], "{servers} servers");
+    }
 }
 
 /// Diagram sizes in a 346-pixel embed, a 700-pixel embed without and with a lesson, and a phone in landscape.

@@ -186,7 +186,7 @@ fn oldest_unnamed_branch_is_evicted_with_notice() {
     assert!(ids.contains(&opened) && ids.contains(&created[0]) && !ids.contains(&created[1]));
     let events = session.drain_events();
     assert!(
-        matches!(&events[0], SessionEvent::BranchDropped(branch) if branch.id == created[1]),
+        matches!(&events[0], SessionEvent::BranchDropped(branch, _) if branch.id == created[1]),
         "{events:?}"
     );
     assert!(session.drain_events().is_empty());

@@ -1,6 +1,8 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
 mod mutants;
+mod names;
+mod services;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{

@@ -40,7 +40,7 @@ pub fn split_segments<'a>(
         // Do not match inside a word or a path.
         let at_word_start =
             !text[..offset].ends_with(|before: char| before.is_ascii_alphanumeric() || before == '/');
-        let node = node_at(rest).filter(|(node, _)| is_node(*node)).or_else(|| name_at(rest, names));
+        let node = name_at(rest, names).or_else(|| node_at(rest).filter(|(node, _)| is_node(*node)));
         let node = node.filter(|(_, word)| at_word_start || !word.starts_with(|ch: char| ch.is_ascii()));
         let term = term_at(rest, terms, at_word_start).filter(|(index, word)| {
             !explained.contains(index) && node.is_none_or(|(_, name)| name.len() <= word.len())

@@ -125,7 +125,7 @@ pub fn branches(session: &Session, scale: &Scale, lang: Lang) -> Vec<BranchLine>
                 id: branch.id,
                 from: scale.x(fork_us),
                 to: scale.x(branch.end_us),
-                label: session.with_node_names(&branch.title(lang), lang),
+                label: session.branch_title(&branch, lang),
             })
         })
         .collect();

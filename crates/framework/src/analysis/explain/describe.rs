@@ -42,7 +42,7 @@ impl CauseSearch {
         apply_changes(self.session.lab(), &self.spec, &changes)
     }
 
-    /// Describes a cause in one sentence.
+    /// Describes a cause in one sentence. The caller replaces its ids by names or aliases.
     pub fn describe_cause(&self, cause: &Cause, lang: Lang) -> String {
         let description: Vec<String> =
             cause.factors.iter().map(|factor| self.describe_factor(factor, lang)).collect();
@@ -99,11 +99,11 @@ impl CauseSearch {
         let from = step.from.map(|node| node.to_string()).unwrap_or_default();
         let detail = match (step.kind, &step.body) {
             (StepKind::Deliver | StepKind::Lost, Some(body)) => quoted(variant.describe_message(body, true)),
-            (StepKind::Command, Some(body)) => variant.describe_command(body, lang),
+            (StepKind::Command, Some(body)) => self.session.quotable_command(body, lang),
             (StepKind::Timer, _) => {
                 self.session.lab().timer_label(step.timer.unwrap_or_default(), lang).to_owned()
             }
-            _ => self.session.describe_step(step, lang),
+            _ => self.session.describe_step_with_ids(step, lang),
         };
         let text = match step.kind {
             StepKind::Deliver => strings::EXPLAIN_DELIVERY,

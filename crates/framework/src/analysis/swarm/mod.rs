@@ -252,7 +252,9 @@ fn draw_pauses(config: &SimConfig, nemesis: &Nemesis, start_us: u64) -> Vec<Sche
 fn draw_early_crash(draws: &mut RandomStream, config: &SimConfig, nemesis: &Nemesis) -> Vec<ScheduledAction> {
     let may_crash = |node: &NodeId| match node.is_client() {
         true => nemesis.kinds.contains(&FaultKind::CrashClient),
-        false => nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0,
+        false => {
+            nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0 && !config.is_service(*node)
+        }
     };
     let nodes: Vec<NodeId> = config.nodes.iter().map(|node| node.id).filter(may_crash).collect();
     let Some(node) = draws.choose(&nodes) else { return Vec::new() };
@@ -282,7 +284,10 @@ fn draw_command(
     preferred: Option<NodeId>,
 ) -> Option<Action> {
     let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
-        let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client);
+        let specs = config
+            .nodes
+            .iter()
+            .filter(|spec| spec.id.is_client() == is_client && !config.is_service(spec.id));
         specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
     };
     let targets = match schema.target {

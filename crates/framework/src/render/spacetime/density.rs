@@ -112,7 +112,9 @@ fn faults(session: &Session, window: TimeWindow, lang: Lang) -> Vec<Intervention
     let from = actions.partition_point(|scheduled| scheduled.time.at_us < window.from_us);
     let until_us = window.until_us.min(session.end_us());
     let within = actions[from..].iter().take_while(|scheduled| scheduled.time.at_us <= until_us);
-    within.filter_map(|scheduled| intervention_for(&scheduled.action, scheduled.time.at_us, lang)).collect()
+    within
+        .filter_map(|scheduled| intervention_for(session, &scheduled.action, scheduled.time.at_us, lang))
+        .collect()
 }
 
 #[cfg(test)]

@@ -335,6 +335,7 @@ impl<'a> ChartBuilder<'a> {
         }
         let description = i18n::describe_action(action, self.lang);
         let label = step.node.map_or_else(|| description.clone(), |node| format!("{node} {description}"));
+        let label = self.session.aliases().apply(&label);
         let effect = effect_of(step.kind, action);
         self.interventions.push(Intervention {
             step: step.number,
@@ -466,7 +467,12 @@ fn fraction_traveled(message: &InFlightMessage, at_us: u64) -> f64 {
 }
 
 /// Describes a scheduled action without replaying it. Returns `None` for commands and scheduling actions.
-pub(super) fn intervention_for(action: &Action, at_us: u64, lang: Lang) -> Option<Intervention> {
+pub(super) fn intervention_for(
+    session: &Session,
+    action: &Action,
+    at_us: u64,
+    lang: Lang,
+) -> Option<Intervention> {
     let effect = match action {
         Action::Command { .. }
         | Action::Pick { .. }
@@ -491,7 +497,7 @@ pub(super) fn intervention_for(action: &Action, at_us: u64, lang: Lang) -> Optio
     let description = i18n::describe_action(action, lang);
     let node = action.node();
     let label = node.map_or_else(|| description.clone(), |node| format!("{node} {description}"));
-    Some(Intervention { step: 0, at_us, node, label, effect })
+    Some(Intervention { step: 0, at_us, node, label: session.aliases().apply(&label), effect })
 }
 
 fn effect_of(kind: StepKind, action: &Action) -> InterventionEffect {

@@ -366,7 +366,10 @@ impl Session {
             let mut others = self.tree.branches[1..].iter().filter(|branch| branch.id != current);
             let oldest = others.clone().find(|branch| branch.name.is_none()).or_else(|| others.next());
             let Some(id) = oldest.map(|branch| branch.id) else { return };
-            self.events.extend(self.branch(id).map(|info| SessionEvent::BranchDropped(Box::new(info))));
+            if let Some(info) = self.branch(id) {
+                let title = i18n::LocalizedString::from_fn(&|lang| self.branch_title(&info, lang));
+                self.events.push(SessionEvent::BranchDropped(Box::new(info), title));
+            }
             self.detach(id);
             self.tree.remove_edits_for(id);
         }

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{MonitorStatus, Property, World};
 
-use super::Session;
+use super::{BranchInfo, Session};
 use crate::lab::Variant;
 use crate::lab::i18n::{Lang, LocalizedString};
 
@@ -41,9 +41,14 @@ impl Session {
     }
 
     /// Replaces the node ids in generated text by [`Session::node_name`]. Ids within longer identifiers, such as
-    /// `c1.2` and `/lock/n1`, are kept.
+    /// `c1.2` and `/lock/n1`, are kept. In a coding task, so is quoted text; see [`Aliases`](super::Aliases).
     pub fn with_node_names(&self, text: &str, lang: Lang) -> String {
-        replace_ids(text, &|id| self.node_name(id, lang))
+        replace_ids(text, self.variant.coding_task().is_some(), &|id| self.node_name(id, lang))
+    }
+
+    /// Returns a branch's name, or else a description in which nodes are called by their names.
+    pub fn branch_title(&self, branch: &BranchInfo, lang: Lang) -> String {
+        branch.name.clone().unwrap_or_else(|| self.with_node_names(&branch.title(lang), lang))
     }
 
     /// Describes how an invariant was violated, or returns `None` if it was not.
@@ -65,18 +70,49 @@ pub fn node_name(variant: &dyn Variant, world: &World, id: NodeId, lang: Lang) -
     if is_shared { format!("{name} {id}") } else { name }
 }
 
-fn replace_ids(mut rest: &str, name: &dyn Fn(NodeId) -> String) -> String {
+/// Returns the length in bytes of the quotation that starts `text`: either “…”, which may be nested, or a JSON string,
+/// which may be cut short by an ellipsis.
+fn quotation_len(text: &str) -> usize {
+    let (is_json, mut depth, mut is_escaped) = (text.starts_with('"'), 1, false);
+    for (at, ch) in text.char_indices().skip(1) {
+        match (is_json, ch) {
+            (true, '"') if is_escaped => {}
+            (true, '"' | '…') | (false, '”') => depth -= 1,
+            (false, '“') => depth += 1,
+            _ => {}
+        }
+        if depth == 0 {
+            return at + ch.len_utf8();
+        }
+        is_escaped = ch == '\\' && !is_escaped;
+    }
+    text.len()
+}
+
+/// Replaces both nodes of a message id, such as `n1-n2.7`.
+fn rename_message(word: &str, name: &dyn Fn(NodeId) -> String) -> Option<String> {
+    let (from, rest) = word.split_once('-')?;
+    let (to, ordinal) = rest.split_once('.')?;
+    let end =
+        |id: &str| id.parse().ok().map(|id: NodeId| if id.is_client() { id.to_string() } else { name(id) });
+    Some(format!("{}-{}.{ordinal}", end(from)?, end(to)?))
+}
+
+/// Replaces whole ids. If the names `are_aliases`, quotations are kept and message ids are replaced too.
+pub(super) fn replace_ids(mut rest: &str, are_aliases: bool, name: &dyn Fn(NodeId) -> String) -> String {
     let is_part = |ch: char| ch.is_ascii_alphanumeric() || "._-/#=@".contains(ch);
     let mut text = String::with_capacity(rest.len());
-    while let Some(start) = rest.find(is_part) {
+    while let Some(start) = rest.find(|ch| is_part(ch) || (are_aliases && matches!(ch, '"' | '“'))) {
         let (before, from_word) = rest.split_at(start);
         let len = from_word.find(|ch| !is_part(ch)).unwrap_or(from_word.len());
+        let len = if len == 0 { quotation_len(from_word) } else { len };
         let word = from_word[..len].trim_end_matches('.');
         let word = if word.is_empty() { &from_word[..len] } else { word };
         text.push_str(before);
         rest = &from_word[word.len()..];
         let Ok(id) = word.parse::<NodeId>() else {
-            text.push_str(word);
+            let message = if are_aliases { rename_message(word, name) } else { None };
+            text.push_str(message.as_deref().unwrap_or(word));
             continue;
         };
         let name = name(id);
@@ -108,11 +144,14 @@ mod tests {
     #[test]
     fn only_whole_ids_are_replaced() {
         let english = |id: NodeId| format!("Bank {}", id.number());
-        assert_eq!(replace_ids("n1 pays n2, then n3.", &english), "Bank 1 pays Bank 2, then Bank 3.");
+        assert_eq!(replace_ids("n1 pays n2, then n3.", false, &english), "Bank 1 pays Bank 2, then Bank 3.");
         let shared = |id: NodeId| format!("Client {id}");
-        assert_eq!(replace_ids("c1, client c2, Client c3", &shared), "Client c1, client c2, Client c3");
+        assert_eq!(
+            replace_ids("c1, client c2, Client c3", false, &shared),
+            "Client c1, client c2, Client c3"
+        );
         let identifiers = "c1.2 /lock/n1 n1-n2.7 fn1 n1x ... n";
-        assert_eq!(replace_ids(identifiers, &english), identifiers);
-        assert_eq!(replace_ids("收到 n1 的 ACK", &|_| "协调者".to_owned()), "收到协调者的 ACK");
+        assert_eq!(replace_ids(identifiers, false, &english), identifiers);
+        assert_eq!(replace_ids("收到 n1 的 ACK", false, &|_| "协调者".to_owned()), "收到协调者的 ACK");
     }
 }

@@ -34,7 +34,13 @@ fn stable_group(world: World<'_>, step: Step<'_>, server: NodeId, quiet_us: u64)
                 && world.is_partitioned(other, member) == is_outside
         })
     });
-    (is_closed && group.contains(&server)).then_some(group)
+    // Only the user can cut off a service, and a program that relies on it cannot be expected to work then.
+    let has_services = world.services().all(|service| {
+        let is_cut =
+            |&id: &NodeId| world.is_partitioned(id, service.id) || world.is_partitioned(service.id, id);
+        service.status == Status::Up && !group.iter().any(is_cut)
+    });
+    (is_closed && has_services && group.contains(&server)).then_some(group)
 }
 
 fn is_majority(world: World<'_>, group: &[NodeId]) -> bool {

@@ -1,7 +1,9 @@
 //! The playground's state machines, and the values that its servers and clients exchange.
 
 pub(super) mod client;
+mod names;
 pub(super) mod server;
+pub(super) mod service;
 pub(super) mod state_machine;
 
 use std::ops::Bound;
@@ -40,6 +42,7 @@ pub(super) struct Params {
     #[serde(skip)]
     pub(super) program: Program,
     pub(super) servers: u16,
+    pub(super) services: Vec<service::ServiceKind>,
     /// The number of initial requests per client that may be updates. It is 0 unless replicas must converge.
     pub(super) update_window: u64,
     /// The time that a client waits for a reply, in microseconds.
@@ -304,6 +307,10 @@ pub(super) enum Note {
     Ignored,
     /// The program applied a JSON value at an index of its log.
     Applied { index: u64, value: Arc<str> },
+    /// A service answered from an old value.
+    StaleRead { read: service::StaleRead },
+    /// A service received a message that is not one of its requests. As in Maelstrom, it does not reply.
+    Unsupported { from: NodeId },
 }
 
 impl faultscope_core::Note for Note {
@@ -314,6 +321,8 @@ impl faultscope_core::Note for Note {
             Self::Stopped { .. } => "stopped",
             Self::Ignored => "ignored",
             Self::Applied { .. } => "applied",
+            Self::StaleRead { .. } => "stale read",
+            Self::Unsupported { .. } => "unsupported",
         }
     }
 

@@ -1,4 +1,4 @@
-//! The state machine of the playground's nodes, which passes each input to a server or a client.
+//! The state machine of the playground's nodes, which passes each input to a server, client or service.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::client::Client;
 use super::server::Server;
+use super::service::Service;
 use super::{Message, Note, Params, Reply, Request, Timer};
 
 /// A node of the playground.
@@ -14,11 +15,16 @@ use super::{Message, Note, Params, Reply, Request, Timer};
 pub(in crate::playground) enum PlaygroundNode {
     Server(Server),
     Client(Client),
+    Service(Service),
 }
 
 impl PlaygroundNode {
     pub(in crate::playground) const fn server(&self) -> Option<&Server> {
         if let Self::Server(server) = self { Some(server) } else { None }
+    }
+
+    pub(in crate::playground) const fn service(&self) -> Option<&Service> {
+        if let Self::Service(service) = self { Some(service) } else { None }
     }
 }
 
@@ -36,11 +42,18 @@ impl Protocol for PlaygroundNode {
         Self::boot_with_quota(stable, 0, fx)
     }
 
+    fn unshared_bytes(&self, later: &Self) -> usize {
+        self.service().zip(later.service()).map_or(0, |(service, later)| service.unshared_bytes(later))
+    }
+
     fn used_quota(&self) -> u32 {
         self.server().map_or(0, |server| server.process.retained_bytes() as u32)
     }
 
     fn boot_with_quota(stable: Self::Stable, used_quota: u32, fx: &mut Effects<'_, Self>) -> Self {
+        if let Some(kind) = fx.params().service_at(fx.id()) {
+            return Self::Service(Service::new(kind));
+        }
         match fx.id().is_client() {
             true => Self::Client(Client::default()),
             false => Self::Server(Server::boot(stable.as_deref(), used_quota as usize, fx)),
@@ -51,6 +64,7 @@ impl Protocol for PlaygroundNode {
         match self {
             Self::Server(server) => server.handle(input, fx),
             Self::Client(client) => client.handle(input, fx),
+            Self::Service(service) => service.handle(input, fx),
         }
     }
 }

@@ -13,11 +13,13 @@ use serde_json::Value;
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
 use crate::playground::properties::monotonic::regression;
-use crate::playground::protocol::{Answer, Operation, abbreviate, is_same_json};
+use crate::playground::protocol::{Answer, Note, Operation, abbreviate, is_same_json};
 use crate::playground::strings::{self, property};
 
 /// The maximum number of crashes listed.
 const MAX_CRASHES: usize = 3;
+/// The maximum number of stale reads listed.
+const MAX_STALE_READS: usize = 3;
 
 /// Finds the steps that led to the failure of `property` at the step `last`.
 pub(in crate::playground) fn trace_failure(
@@ -46,6 +48,7 @@ pub(in crate::playground) fn trace_failure(
         (_, Some((node, message))) => tracer.missing_message(node, message),
         _ => tracer.unmet_goal(&run.config().servers, node, evidence("operation")),
     }
+    tracer.stale_reads();
     tracer.trace
 }
 
@@ -96,6 +99,25 @@ impl Tracer<'_> {
             text,
             &[("from", &from), ("to", &to), ("message", &describe_message(&transfer.message, true))],
         );
+    }
+
+    /// Adds the last stale reads that servers made while they handled the listed requests, or else the last of all.
+    fn stale_reads(&mut self) {
+        let transcript = self.transcript;
+        let is_listed = |at: Moment| self.trace.steps.iter().any(|step| step.number == at.0);
+        let listed: Vec<&Exchange> =
+            transcript.exchanges.iter().filter(|it| it.answered.is_some_and(is_listed)).collect();
+        let mut reads: Vec<_> = transcript.stale_reads.iter().collect();
+        reads.retain(|(at, _, read)| {
+            listed.iter().any(|it| it.responder == read.reader && it.called < *at && Some(*at) < it.answered)
+        });
+        if reads.is_empty() {
+            reads.extend(&transcript.stale_reads);
+        }
+        for (at, service, read) in reads.into_iter().rev().take(MAX_STALE_READS) {
+            let note = strings::note(&Note::StaleRead { read: read.clone() }, self.lang);
+            self.add(*at, strings::TRACE_SERVICE, &[("node", &service.to_string()), ("note", &note)]);
+        }
     }
 
     /// Adds the last crashes after a step.

@@ -6,6 +6,12 @@ use crate::playground::Node;
 use crate::playground::protocol::parse_for_display;
 use crate::playground::protocol::state_machine::PlaygroundNode;
 
+/// Returns whether a node has the JavaScript API, and so a label, a state and a disk.
+fn runs_javascript(node: Node<'_>) -> bool {
+    let params = node.params().filter(|_| !node.id.is_client());
+    params.is_some_and(|params| !params.program.is_binary() && params.service_at(node.id).is_none())
+}
+
 /// Returns a node's fields, without the program's own state, which may need a replay.
 pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
     let mut fields = Map::new();
@@ -14,13 +20,20 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
             fields.insert("pending".to_owned(), client.pending.len().into());
         }
         Some(PlaygroundNode::Server(server)) => {
-            fields.insert("label".to_owned(), json!(server.label));
+            match runs_javascript(node) {
+                true => fields.insert("label".to_owned(), json!(server.label)),
+                false => fields.insert("stderr".to_owned(), json!(server.log)),
+            };
             fields
                 .insert("error".to_owned(), json!(server.failure().map(|failure| failure.kind.to_string())));
         }
+        Some(PlaygroundNode::Service(service)) => {
+            fields.insert("requests".to_owned(), service.requests.into());
+            fields.insert("stale_reads".to_owned(), service.stale_reads.into());
+        }
         None => {}
     }
-    if !node.id.is_client() {
+    if runs_javascript(node) {
         let stored = if node.machine().is_some() { node.newest_stable() } else { node.durable() };
         fields.insert(
             "stored".to_owned(),
@@ -31,8 +44,14 @@ pub(super) fn cheap_state(node: Node<'_>) -> Map<String, Value> {
 }
 
 pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
-    let server = node.machine().and_then(PlaygroundNode::server);
+    let server = node.machine().and_then(PlaygroundNode::server).filter(|_| runs_javascript(node));
     let state =
         server.map(|server| server.process.state_json().as_deref().map_or(Value::Null, parse_for_display));
+    let state = state.or_else(|| {
+        let store = node.machine()?.service()?.newest();
+        let entries =
+            store.entries.iter().map(|(key, (_, value))| (key.to_string(), parse_for_display(value)));
+        Some(Value::Object(entries.collect()))
+    });
     state.map(|state| ("state".to_owned(), state)).into_iter().chain(cheap_state(node)).collect()
 }

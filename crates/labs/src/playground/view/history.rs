@@ -1,12 +1,14 @@
 //! Records the results that the clients have observed, for the diagram.
 
+use std::sync::Arc;
+
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::coding_task::OperationCost;
-use faultscope_sim::History;
+use faultscope_sim::{History, StepKind};
 
 use crate::playground::protocol::state_machine::PlaygroundNode;
-use crate::playground::protocol::{Answer, Operation, Reply};
+use crate::playground::protocol::{Answer, Note, Operation, Reply};
 use crate::playground::{Step, World};
 
 /// The clients' view of the run.
@@ -15,6 +17,8 @@ pub(in crate::playground) struct Observations {
     pub(super) cost: OperationCost,
     /// Each server's latest reply, excluding acknowledgements of broadcasts and additions.
     pub(super) latest: VecMap<NodeId, Observation>,
+    /// Each server's latest line on standard error since it started, apart from the Go library's log of messages.
+    pub(super) logged: VecMap<NodeId, Arc<str>>,
     /// The messages whose broadcast was acknowledged. The workload bounds their number.
     acknowledged: VecSet<u64>,
     /// The sum of the acknowledged additions.
@@ -31,9 +35,33 @@ pub(super) struct Observation {
     pub(super) sum: u64,
 }
 
+impl Observations {
+    fn record_log(&mut self, step: Step<'_>) {
+        let Some(node) = step.node else { return };
+        if step.kind == StepKind::Crash {
+            self.logged.remove(&node);
+        }
+        for note in step.notes() {
+            let Note::Logged { text } = note else { continue };
+            let line = without_timestamp(text);
+            if !line.is_empty() && !line.starts_with("Sent {") && !line.starts_with("Received {") {
+                self.logged.insert(node, line.into());
+            }
+        }
+    }
+}
+
+/// Removes the date and time with which Go's `log` package starts a line.
+fn without_timestamp(line: &str) -> &str {
+    const PATTERN: &str = "0000/00/00 00:00:00 ";
+    let shape = line.bytes().take(PATTERN.len()).map(|byte| if byte.is_ascii_digit() { b'0' } else { byte });
+    if shape.eq(PATTERN.bytes()) { &line[PATTERN.len()..] } else { line }
+}
+
 impl History<PlaygroundNode> for Observations {
     fn record(&mut self, _: World<'_>, step: Step<'_>) {
         self.cost.record(&step);
+        self.record_log(step);
         let Some(reply) = step.reply() else { return };
         match (reply.request.operation, &reply.answer) {
             (Operation::Broadcast, Answer::Done) => drop(self.acknowledged.insert(reply.msg_id)),

@@ -1,20 +1,20 @@
-//! The view, whose diagram shows the cost of operations, above a circle of servers. Each server shows the
-//! program's own label and its latest answer to a client.
+//! The view, whose diagram shows the cost of operations, above the servers, the services and the clients.
 
 mod failure_trace;
 mod fields;
 mod history;
+mod servers;
+mod services;
 mod transcript;
 
 use faultscope_core::{Message as _, NodeId};
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
 use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font};
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
-use faultscope_scene::{Anchor, ColorToken, Rect};
+use faultscope_scene::{ColorToken, Rect};
 use faultscope_sim::Status;
 use serde_json::{Map, Value};
 
@@ -27,8 +27,6 @@ use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{Answer, Challenge, Message, Operation, Reply, Request, abbreviate, parse_for_display};
 use super::{Node, World, strings};
 
-/// The `node.show` colour index for red, which follows the eight owner colours.
-const RED: u8 = 9;
 /// The longest payload shown on a message, in characters.
 const MAX_PAYLOAD_CHARS: usize = 14;
 const LINE_HEIGHT: f64 = 16.0;
@@ -45,7 +43,11 @@ impl LabView for ChallengeModel {
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
-        if node.id.is_client() { strings::CLIENT.get(lang).to_owned() } else { String::new() }
+        if node.id.is_client() {
+            return strings::CLIENT.get(lang).to_owned();
+        }
+        let params = node.params().filter(|it| it.program.is_binary() || it.service_at(node.id).is_some());
+        params.map(|params| params.name_of(node.id)).unwrap_or_default()
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -56,7 +58,7 @@ impl LabView for ChallengeModel {
                 ..NodeAppearance::default()
             },
             Some(server) => NodeAppearance { role: server.label.to_string(), ..NodeAppearance::default() },
-            None => NodeAppearance::default(),
+            None => services::appearance(node, lang),
         }
     }
 
@@ -66,30 +68,14 @@ impl LabView for ChallengeModel {
         draw_cost(history, diagram, area.take_top(2.0 * LINE_HEIGHT + 6.0));
         let clients: Vec<NodeId> = world.clients().map(|client| client.id).collect();
         if !clients.is_empty() {
-            let strip = area.take_bottom(if diagram.is_short() { 36.0 } else { 72.0 });
+            let is_crowded = world.servers().len() > servers::MAX_ON_CIRCLE
+                || (world.services().len() > 0 && !diagram.is_wide());
+            let strip = area.take_bottom(if diagram.is_short() || is_crowded { 36.0 } else { 72.0 });
             diagram.clients(strip, &clients);
             area.take_bottom(if diagram.is_wide() && !diagram.is_short() { 20.0 } else { 0.0 });
         }
-        let count = world.servers().len();
-        if diagram.is_wide() || count <= if diagram.is_short() { 3 } else { 5 } {
-            let labels =
-                if diagram.is_wide() { CircleLabels::Beside(170.0) } else { CircleLabels::Stacked(32.0) };
-            for (slot, server) in layout::circle(area, count, 76.0, labels).into_iter().zip(world.servers()) {
-                draw_server(server, history, diagram, (slot.disc, slot.label, slot.anchor));
-            }
-        } else {
-            // A circle would leave no space for the labels.
-            for (mut cell, server) in layout::grid(area, count, 1.3, 4.0).into_iter().zip(world.servers()) {
-                cell = cell.centered(cell.width, 56.0 + 2.0 * LINE_HEIGHT);
-                let label = cell.take_bottom(2.0 * LINE_HEIGHT);
-                draw_server(
-                    server,
-                    history,
-                    diagram,
-                    (cell.centered(cell.height, cell.height), label, Anchor::Middle),
-                );
-            }
-        }
+        services::draw(world, diagram, &mut area);
+        servers::draw(world, history, diagram, area);
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
@@ -108,7 +94,7 @@ impl LabView for ChallengeModel {
         }
     }
 
-    fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
+    fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
         let request = match self.challenge {
             Challenge::Echo => "echo.n1",
             Challenge::UniqueIds => "generate.n1",
@@ -123,10 +109,18 @@ impl LabView for ChallengeModel {
         let can_isolate = !others.is_empty() && world.partitions().is_empty();
         let isolate = faultscope_sim::Action::Partition { from: vec![first], to: others, one_way: false };
         let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
+        let [request_label, isolate_label, crash_label] = match settings.binary_digest() {
+            Some(_) => [
+                strings::CONTROL_REQUEST_BINARY,
+                strings::CONTROL_ISOLATE_BINARY,
+                strings::CONTROL_CRASH_BINARY,
+            ],
+            None => [strings::CONTROL_REQUEST, strings::CONTROL_ISOLATE, strings::CONTROL_CRASH],
+        };
         vec![
-            Control::command(strings::CONTROL_REQUEST, &world, client, request),
-            Control::button(strings::CONTROL_ISOLATE, can_isolate.then_some(isolate)),
-            Control::crash(strings::CONTROL_CRASH, &world, Some(first)),
+            Control::command(request_label, &world, client, request),
+            Control::button(isolate_label, can_isolate.then_some(isolate)),
+            Control::crash(crash_label, &world, Some(first)),
             Control::heal(&world),
         ]
     }
@@ -147,45 +141,6 @@ fn draw_cost(history: &Observations, diagram: &mut Diagram<'_>, mut rect: Rect) 
         let mean = latency.split([',', '，']).next().unwrap_or_default();
         let choices = [&*format!("{messages} · {latency}"), &format!("{messages} · {mean}"), &messages];
         widgets.first_fitting(rect.take_top(LINE_HEIGHT), &choices, font::BODY, ColorToken::InkSoft);
-    }
-}
-
-fn draw_server(
-    node: Node<'_>,
-    history: &Observations,
-    diagram: &mut Diagram<'_>,
-    (disc, label, anchor): (Rect, Rect, Anchor),
-) {
-    let (lang, server) = (diagram.lang(), node.machine().and_then(PlaygroundNode::server));
-    let mut style = diagram.node_style(node.id, NodeShape::Disc);
-    style.tint = match server {
-        Some(server) if server.failure().is_some() || server.color == RED => Tint::Danger,
-        Some(server) if server.color > 0 => Tint::Owner(server.color),
-        _ => Tint::Neutral,
-    };
-    diagram.node(node.id, disc, &style);
-    let (title, title_tint) = match server {
-        _ if node.status == Status::Down => (strings::CRASHED.get(lang), Tint::Danger),
-        Some(server) if server.failure().is_some() => (strings::STOPPED.get(lang), Tint::Danger),
-        _ => (
-            diagram.custom_name(node.id).or(server.map(|server| &*server.label)).unwrap_or_default(),
-            Tint::Neutral,
-        ),
-    };
-    let observation =
-        history.latest.get(&node.id).filter(|_| !diagram.options.masked_nodes.contains(&node.id));
-    let line_count = usize::from(!title.is_empty()) + usize::from(observation.is_some());
-    let mut lines = label.centered(label.width, line_count as f64 * LINE_HEIGHT);
-    let mut widgets = diagram.widgets(node.id);
-    if !title.is_empty() {
-        widgets.text(lines.take_top(LINE_HEIGHT), title, font::TITLE.anchored(anchor), title_tint.text());
-    }
-    if let Some(observation) = observation {
-        let ([long, short], tint) = describe(observation, lang);
-        let font = font::BODY.anchored(anchor);
-        if widgets.first_fitting(lines, &[&long], font, tint.text()) == 0.0 {
-            widgets.text(lines, &short, font, tint.text());
-        }
     }
 }
 

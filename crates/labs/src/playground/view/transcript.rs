@@ -8,6 +8,7 @@ use faultscope_sim::{Property, Run, StepKind};
 use serde_json::Value;
 
 use crate::playground::Step;
+use crate::playground::protocol::service::StaleRead;
 use crate::playground::protocol::{Answer, Message, Note, Request};
 
 /// A step number and its time in microseconds.
@@ -66,6 +67,8 @@ pub(super) struct Transcript {
     pub(super) transfers: Vec<Transfer>,
     pub(super) crashes: Vec<(Moment, NodeId)>,
     pub(super) applications: Vec<Application>,
+    /// The stale reads, each with the service that answered it.
+    pub(super) stale_reads: Vec<(Moment, NodeId, StaleRead)>,
     /// The steps in which a client ignored a message.
     pub(super) ignored: Vec<(Moment, NodeId)>,
     /// The operation id and client of each event in the history that the property checks, if it checks one.
@@ -115,6 +118,7 @@ impl Transcript {
         for note in step.notes() {
             match note {
                 Note::Ignored => self.ignored.push((at, node)),
+                Note::StaleRead { read } => self.stale_reads.push((at, node, read.clone())),
                 Note::Applied { index, value } => {
                     self.applications.push(Application { at, node, index: *index, value: value.clone() });
                 }
