@@ -5,6 +5,7 @@ use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_S
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::{Lab, Variant, code_setting};
 use faultscope_framework::run::session::Session;
+use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
@@ -45,11 +46,11 @@ pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<>
     move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
 }
 
-/// Says that a program failed `level` for a reason or, without one, passed every level up to it.
-pub fn describe_result(level: FaultLevel, failure: Option<Text>) -> Text {
+/// Says that a program failed the level with this title for a reason or, without one, passed every level up to it.
+pub fn describe_result(level: Text, failure: Option<Text>) -> Text {
     match failure {
-        Some(reason) => text!(strings::PROGRAM_FAILED, level = level.title(), reason),
-        None => text!(strings::PROGRAM_PASSED, level = level.title()),
+        Some(reason) => text!(strings::PROGRAM_FAILED, level, reason),
+        None => text!(strings::PROGRAM_PASSED, level),
     }
 }
 
@@ -74,7 +75,8 @@ pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel,
     let trial = trials(&session, DEFAULT_DURATION_US);
     let (mut level, mut totals) = (FaultLevel::None, LevelTotals::default());
     Box::new(move || {
-        let failed = move |reason| Mark::zero(Status::Wrong, describe_result(level, Some(reason)));
+        let failed =
+            move |reason| Mark::zero(Status::Wrong, describe_result(level.title().to_text(), Some(reason)));
         let (seed, run) = (totals.runs, level.check(trial(totals.runs)));
         totals.add(&run);
         if let Some(violation) = run.violation {
@@ -86,7 +88,7 @@ pub(crate) fn job(lab: &'static Lab, variant: &dyn Variant, hardest: FaultLevel,
         }
         match std::mem::take(&mut totals).inconclusive_reason() {
             Some(reason) => Some(failed(reason)),
-            None if level == hardest => Some(Mark::right(0, describe_result(level, None))),
+            None if level == hardest => Some(Mark::right(0, describe_result(level.title().to_text(), None))),
             None => {
                 level = FaultLevel::ALL[level as usize + 1];
                 None

@@ -213,13 +213,17 @@ pub(crate) struct RunArgs {
 pub(crate) struct CheckArgs {
     #[command(flatten)]
     pub(crate) selection: RunSelection,
-    /// Seeds to check, one run each, as FIRST..END (END is exclusive; default: 0..1000, or 0..40 per fault level).
+    /// Seeds to check, one run each, as FIRST..END (END is exclusive; default: 0..1000, or 0..40 per fault level,
+    /// or 0..8 for a compiled program).
     #[arg(long, value_name = "RANGE", value_parser = parse_seed_range)]
     pub(crate) seeds: Option<Range<u64>>,
     /// Fault level of the playground: none, loss, partitions or crashes (may be repeated; default: all).
     #[arg(long, value_parser = parse_level)]
     #[arg(conflicts_with_all = ["swarm", "faults", "fault_rate", "fault_budget", "no_heal"])]
     pub(crate) level: Vec<FaultLevel>,
+    /// Measure a broadcast program against the goals of Gossip Glomers 3d and 3e, under their conditions.
+    #[arg(long, conflicts_with_all = ["level", "seeds", "until", "swarm", "faults", "fault_rate", "fault_budget", "no_heal"])]
+    pub(crate) efficiency: bool,
     /// Faults to inject, within the variant's fault model.
     #[arg(long, value_enum, default_value_t = FaultsArg::Random)]
     pub(crate) faults: FaultsArg,
@@ -485,7 +489,8 @@ pub(crate) struct GradeArgs {
     /// Student who submitted to Gradescope. The hand-in, or a line of --seeds, must have this name.
     #[arg(long, value_name = "NAME")]
     pub(crate) student: Option<String>,
-    /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes).
+    /// Hardest fault level that a program must pass: none, loss, partitions or crashes (default: crashes, or for a
+    /// compiled program the last that its challenge demands).
     #[arg(long, value_parser = parse_level)]
     pub(crate) level: Option<FaultLevel>,
     /// Give each student in FILE their own seed. Each line has a name, and optionally a tab and a seed.

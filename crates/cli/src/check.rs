@@ -111,6 +111,9 @@ pub(crate) fn check_variant(args: &CheckArgs, out: &mut dyn Write) -> Result<Cli
         eprintln!("faultscope: ignoring the run spec's seed {}; see --seeds", spec.seed);
     }
     let session = run::open_without_actions(&spec)?;
+    if args.efficiency {
+        return program::measure(args, &session, out);
+    }
     if let Some(levels) = program::requested_levels(args, &session)? {
         return program::check(args, &session, &levels, out);
     }

@@ -11,7 +11,6 @@ use std::path::Path;
 
 use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
@@ -100,7 +99,7 @@ fn grade_programs(args: &GradeArgs, spec: &RunSpec, out: &mut dyn Write) -> Resu
         writeln!(out, "#{spec}")?;
         return Ok(CliOutcome::Passed);
     };
-    let (lang, hardest) = (args.lang.into(), args.level.unwrap_or(FaultLevel::Crashes));
+    let (lang, hardest) = (args.lang.into(), args.level);
     let grade = |Submission { name, path, is_empty }: &Submission| {
         let (result, reason) = match *is_empty {
             true => missing_result(lang),

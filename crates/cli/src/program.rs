@@ -6,8 +6,9 @@ use std::ops::Range;
 use std::path::Path;
 
 use faultscope_assignment::program::{LevelTotals, describe_result, trials};
+use faultscope_framework::analysis::efficiency::Measurement;
 use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
@@ -27,6 +28,8 @@ use crate::progress;
 /// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not
 /// depend on the number of processors.
 const BATCH_SEEDS: u64 = 8;
+/// The number of steps between two updates of a progress bar.
+const PROGRESS_STEPS: u64 = 500;
 
 /// The result of one fault level.
 struct LevelReport {
@@ -86,6 +89,7 @@ impl LevelReport {
         });
         json!({
             "level": self.level.id(),
+            "required": plan(session).is_required(self.level),
             "passed": self.has_passed(),
             "runs": self.totals.runs,
             "undecided_runs": self.totals.undecided_runs,
@@ -99,7 +103,7 @@ impl LevelReport {
     }
 
     fn write(&self, session: &Session, file: Option<&str>, out: &mut dyn Write) -> std::io::Result<()> {
-        let (id, runs) = (self.level.id(), self.totals.runs);
+        let (id, runs) = (plan(session).annotate(self.level.id(), self.level, Lang::En), self.totals.runs);
         let Some((property, shrunk)) = &self.failure else {
             return match self.totals.cost.describe(Lang::En).filter(|_| self.has_passed()) {
                 Some([messages, latency]) => writeln!(out, "{id}: passed {runs} runs; {messages}; {latency}"),
@@ -123,6 +127,10 @@ impl LevelReport {
     }
 }
 
+fn plan(session: &Session) -> CheckPlan {
+    CheckPlan::new(session.variant(), session.settings())
+}
+
 /// Returns the levels that `check` should run, or `None` if it should use its ordinary random faults.
 pub(crate) fn requested_levels(
     args: &CheckArgs,
@@ -138,7 +146,7 @@ pub(crate) fn requested_levels(
         (None, []) => None,
         (Some(_), _) if is_customized => None,
         (Some(_), _) if args.faults == FaultsArg::None => Some(vec![FaultLevel::None]),
-        (Some(_), []) => Some(FaultLevel::ALL.to_vec()),
+        (Some(_), []) => Some(plan(session).levels.to_vec()),
         (Some(_), levels) => Some(levels.to_vec()),
     })
 }
@@ -150,8 +158,9 @@ pub(crate) fn check(
     levels: &[FaultLevel],
     out: &mut dyn Write,
 ) -> Result<CliOutcome, CliError> {
+    let plan = plan(session);
     let (seeds, until_us) =
-        (args.seeds.clone().unwrap_or(0..DEFAULT_SEEDS), args.until.unwrap_or(DEFAULT_DURATION_US));
+        (args.seeds.clone().unwrap_or(0..plan.seeds), args.until.unwrap_or(DEFAULT_DURATION_US));
     let (lab, variant) = (session.lab().id, session.variant().info().id);
     let mut reports = Vec::new();
     for &level in levels {
@@ -162,10 +171,11 @@ pub(crate) fn check(
         }
         reports.push(report);
     }
-    let passed_count = reports.iter().filter(|report| report.has_passed()).count();
-    let has_passed = passed_count == reports.len();
-    let hardest = levels.iter().max().filter(|_| has_passed);
-    let coverage = hardest.map(|level| level.describe_coverage(Lang::En));
+    let passed: Vec<FaultLevel> = reports.iter().filter(|it| it.has_passed()).map(|it| it.level).collect();
+    // A level beyond the challenge counts only if it was asked for.
+    let counts = |level: &&FaultLevel| plan.is_required(**level) || args.level.contains(level);
+    let has_passed = levels.iter().filter(counts).all(|level| passed.contains(level));
+    let coverage = has_passed.then(|| plan.describe_coverage(&passed, Lang::En));
     if args.json {
         let levels: Vec<Value> = reports.iter().map(|report| report.to_json(session)).collect();
         let seeds = [seeds.start, seeds.end];
@@ -175,12 +185,49 @@ pub(crate) fn check(
             json!({"lab": lab, "variant": variant, "seeds": seeds, "passed": has_passed, "levels": levels, "coverage": coverage})
         )?;
     } else {
-        writeln!(out, "{lab}:{variant}: passed {passed_count} of {} levels", reports.len())?;
-        for sentence in coverage.iter().flatten() {
+        writeln!(out, "{lab}:{variant}: passed {} of {} levels", passed.len(), reports.len())?;
+        let is_solved = plan.levels_through(plan.last_required).iter().all(|level| passed.contains(level));
+        let verdict = plan.describe_pass(Lang::En).filter(|_| is_solved);
+        for sentence in verdict.iter().chain(coverage.iter().flatten()) {
             writeln!(out, "{sentence}")?;
+        }
+        if is_solved && session.variant().coding_task().is_some_and(|task| task.efficiency.is_some()) {
+            writeln!(out, "Add --efficiency to compare messages per operation and latency with the goals.")?;
         }
     }
     Ok(if has_passed { CliOutcome::Passed } else { CliOutcome::Failed })
+}
+
+/// Measures the efficiency of the session's program, and prints it beside the goals.
+pub(crate) fn measure(
+    args: &CheckArgs,
+    session: &Session,
+    out: &mut dyn Write,
+) -> Result<CliOutcome, CliError> {
+    let no_goals =
+        || CliError::Input("--efficiency applies only to playground --variant broadcast".to_owned());
+    let mut measurement = Measurement::new(session).ok_or_else(no_goals)?;
+    let settings = session.spec_without_cursor().settings;
+    if let Some((key, _)) = settings.iter().find(|(key, _)| key != code_setting::KEY) {
+        return Err(CliError::Input(format!(
+            "--efficiency sets the conditions of the goals itself; remove the setting {key}"
+        )));
+    }
+    let bar = progress::bar(100, "efficiency");
+    while !measurement.advance(PROGRESS_STEPS) {
+        bar.set_position(measurement.percent());
+    }
+    bar.finish_and_clear();
+    let report = measurement.report();
+    let link = format!("#{}", link::encode_link(&report.run));
+    if args.json {
+        let mut json = report.to_json();
+        json["link"] = link.into();
+        writeln!(out, "{json}")?;
+    } else {
+        writeln!(out, "{}\n{link}", report.describe(Lang::En).join("\n"))?;
+    }
+    Ok(if report.has_passed() { CliOutcome::Passed } else { CliOutcome::Failed })
 }
 
 /// Returns the run spec of a goal that names a coding task as `LAB:VARIANT`, with optional settings.
@@ -196,7 +243,7 @@ fn is_coding_task(spec: &RunSpec) -> bool {
 pub(crate) fn grade(
     goal: &RunSpec,
     path: &Path,
-    hardest: FaultLevel,
+    hardest: Option<FaultLevel>,
     lang: Lang,
 ) -> Result<(&'static str, String), String> {
     let mut spec = goal.clone();
@@ -206,14 +253,19 @@ pub(crate) fn grade(
     }
     let session =
         faultscope_labs::catalogue::open_at_start(&spec.to_string()).map_err(|error| error.message(lang))?;
-    for level in FaultLevel::ALL.into_iter().filter(|level| *level <= hardest) {
-        let report = LevelReport::new(&session, level, 0..DEFAULT_SEEDS, DEFAULT_DURATION_US);
+    let plan = plan(&session);
+    let hardest = hardest.unwrap_or(plan.last_required);
+    for &level in plan.levels_through(hardest) {
+        let report = LevelReport::new(&session, level, 0..plan.seeds, DEFAULT_DURATION_US);
         if !report.has_passed() {
             let reason = report.reason(&session, lang).to_text();
-            return Ok(("missed", describe_result(level, Some(reason)).localize(lang)));
+            return Ok((
+                "missed",
+                describe_result(plan.title(level, lang).to_text(), Some(reason)).localize(lang),
+            ));
         }
     }
-    Ok(("reached", describe_result(hardest, None).localize(lang)))
+    Ok(("reached", describe_result(plan.title(hardest, lang).to_text(), None).localize(lang)))
 }
 
 /// Writes the WebAssembly module of the JavaScript interpreter, for the site's build.

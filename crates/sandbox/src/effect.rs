@@ -94,6 +94,15 @@ pub enum FailureKind {
         "LimitError: a node may receive, send, persist and log 64 MiB in total; use smaller values or a shorter run"
     )]
     TooMuchRetained,
+    /// The network has no recipient with this id. The caller detects this and the other protocol errors.
+    #[error("ProtocolError: unknown destination “{0}”")]
+    UnknownDestination(String),
+    /// The request of this type, `init` or `topology`, got no reply in time.
+    #[error("ProtocolError: no reply to {0}")]
+    SetupTimeout(&'static str),
+    /// The request of this type got this reply, which does not report success.
+    #[error("ProtocolError: {0} failed with {1}")]
+    SetupRefused(&'static str, String),
     /// A cause that only a binary has.
     #[error("{0}")]
     Binary(Stop),

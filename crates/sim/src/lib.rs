@@ -56,7 +56,7 @@ pub use search::{
 pub use step_index::{IndexEntry, StepEntries};
 pub use type_erasure::{
     ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
-    TypedFactory,
+    TypedFactory, WorkloadGate,
 };
 pub use typed_view::{ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};

@@ -502,7 +502,16 @@ pub struct ClientWorkload<P: Protocol> {
     pub count: u64,
     /// The command generator.
     pub make: MakeCommand<P>,
+    /// A further condition for each command.
+    pub gate: Option<WorkloadGate>,
+    /// Whether messages to and from clients take no time, unless an action sets the latency of their link.
+    pub is_colocated: bool,
 }
+
+/// Decides when a client may issue a command, given the world, the client, the command's 0-based number and the time at
+/// which it is due. Returns the earliest time, at which it is asked again, or `None` to end the client's workload. Times
+/// are in microseconds. It must not postpone a command for ever in a world that does not change.
+pub type WorkloadGate = fn(&crate::World, NodeId, u64, u64) -> Option<u64>;
 
 /// Creates the nodes of a run and parses or generates their commands.
 pub trait Factory: Send + Sync {
@@ -523,6 +532,10 @@ pub trait Factory: Send + Sync {
     fn workload_delay_us(&self, number: u64) -> Option<Range<u64>>;
     /// Generates a client's workload command `number`.
     fn workload_command(&self, client: NodeId, number: u64, env: &mut dyn Environment) -> Option<Payload>;
+    /// Returns [`ClientWorkload::gate`].
+    fn workload_gate(&self) -> Option<WorkloadGate>;
+    /// Returns [`ClientWorkload::is_colocated`].
+    fn has_colocated_clients(&self) -> bool;
 }
 
 /// The [`Factory`] for protocol `P`.
@@ -582,5 +595,13 @@ impl<P: Protocol> Factory for TypedFactory<P> {
     fn workload_command(&self, client: NodeId, number: u64, env: &mut dyn Environment) -> Option<Payload> {
         let workload = self.workload.as_ref()?;
         Some(Payload::command((workload.make)(&self.params, client, number, env)))
+    }
+
+    fn workload_gate(&self) -> Option<WorkloadGate> {
+        self.workload.as_ref()?.gate
+    }
+
+    fn has_colocated_clients(&self) -> bool {
+        self.workload.as_ref().is_some_and(|workload| workload.is_colocated)
     }
 }

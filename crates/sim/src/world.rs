@@ -234,6 +234,7 @@ pub struct World {
     last_action_us: u64,
     /// The time at which a delayed message or write last completed.
     last_delay_us: u64,
+    last_reply_us: u64,
     fingerprint: StableHasher,
     /// The time at which manual scheduling began, if it is in effect.
     manual_since_us: Option<u64>,
@@ -330,6 +331,7 @@ impl World {
             messages_lost: 0,
             last_action_us: 0,
             last_delay_us: 0,
+            last_reply_us: 0,
             fingerprint: StableHasher::new(config.seed),
             manual_since_us: config.manual.then_some(0),
             config,
@@ -450,6 +452,11 @@ impl World {
         self.last_action_us.max(self.last_delay_us())
     }
 
+    /// Returns the virtual time of the last reply to a command in microseconds, or 0 if there was none.
+    pub fn last_reply_us(&self) -> u64 {
+        self.last_reply_us
+    }
+
     /// Returns the virtual time at which a delayed message or write last completed in microseconds, or 0 if none has.
     ///
     /// A delay comes from an action, or from a latency that is an extreme outlier. While one is outstanding, this is
@@ -530,7 +537,7 @@ impl World {
     }
 
     /// Executes the event reported by [`World::next_event_us`]. Returns `false` if the event was only queued
-    /// in an inbox, which is not a step.
+    /// in an inbox or postponed, which is not a step.
     pub(crate) fn play_event(&mut self, step: &mut Step, effects: &mut EffectList) -> bool {
         let Some((at_us, kind)) = self.pop_event() else { return false };
         self.set_time(at_us);
@@ -540,7 +547,7 @@ impl World {
         true
     }
 
-    /// Pops the next event, or returns `None` if it is queued in an inbox instead.
+    /// Pops the next event, or returns `None` if it is queued in an inbox or postponed instead.
     fn pop_event(&mut self) -> Option<(u64, EventKind)> {
         if self.is_manual() {
             return self.replies.keys().next().map(|&number| (self.now_us, EventKind::Reply { number }));
@@ -548,6 +555,11 @@ impl World {
         let Reverse(event) = self.events.heap.pop()?;
         let kind = match event.kind {
             EventKind::Dequeue { node, .. } => self.dequeue_input(event.at_us, node)?,
+            EventKind::Workload { node, number, .. }
+                if self.try_postpone(event.at_us, event.kind, node, number) =>
+            {
+                return None;
+            }
             kind if self.try_defer(event.at_us, kind) => return None,
             kind => kind,
         };
@@ -628,6 +640,16 @@ impl World {
                     && node.status != Status::Down
             }),
         }
+    }
+
+    /// Postpones or discards the event of a workload command if the workload's gate says so. Returns whether it did.
+    fn try_postpone(&mut self, at_us: u64, kind: EventKind, client: NodeId, number: u64) -> bool {
+        let Some(gate) = self.config.factory.workload_gate() else { return false };
+        let Some(earliest_us) = gate(self, client, number, at_us) else { return true };
+        if earliest_us > at_us {
+            self.schedule(earliest_us, kind);
+        }
+        earliest_us > at_us
     }
 
     /// Queues the event in its node's inbox if the node is paused or has a slow processor. Returns whether it
@@ -805,6 +827,7 @@ impl World {
 
     fn emit_reply(&mut self, number: u64, step: &mut Step) {
         step.kind = StepKind::Reply;
+        self.last_reply_us = self.now_us;
         let Some((id, op, body)) = self.replies.remove(&number) else { return };
         step.node = Some(id);
         step.op = Some(op);
@@ -1031,7 +1054,10 @@ impl EffectContext<'_> {
                 && KeyedRandom::new(seed, purpose, stream_id, ordinal).chance_ppm(probability_ppm)
         };
         let latency = overrides.and_then(|overrides| overrides.latency.as_ref()).unwrap_or(&network.latency);
-        let latency_us = latency.sample(stream.at(ordinal));
+        let is_local = (from.is_client() || to.is_client())
+            && self.config.factory.has_colocated_clients()
+            && overrides.is_none_or(|overrides| overrides.latency.is_none());
+        let latency_us = if is_local { 0 } else { latency.sample(stream.at(ordinal)) };
         let mut arrives_us = now_us + latency_us;
         let is_lost = chance("loss", overrides.and_then(|overrides| overrides.loss_ppm), network.loss_ppm);
         let is_duplicated = chance(

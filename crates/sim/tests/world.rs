@@ -197,6 +197,8 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
         factory: Arc::new(TypedFactory::<Toy> {
             params: Arc::new(0),
             workload: Some(ClientWorkload {
+                gate: None,
+                is_colocated: false,
                 start_us: 0..1_000,
                 think_us: 5_000..9_000,
                 count: u64::MAX,

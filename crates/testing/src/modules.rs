@@ -60,6 +60,37 @@ pub fn plain(behavior: Behavior) -> Vec<u8> {
     assemble(behavior, "")
 }
 
+/// Returns a module that logs each input of up to 4 KiB, and answers it with the next of `lines`, while there is one.
+///
+/// # Panics
+/// If a line has a control character.
+pub fn scripted(lines: &[String]) -> Vec<u8> {
+    let (mut text, mut script) = (String::new(), Vec::new());
+    for line in lines {
+        let (start, len) = (8_192 + text.len(), line.len() + 1);
+        script.push(format!("(call $log) (call $print (i32.const 1) (i32.const {start}) (i32.const {len}))"));
+        text.extend([line, "\n"]);
+    }
+    let source = format!(
+        r#"(module
+            (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+            (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+            (memory (export "memory") 1)
+            (data (i32.const 16) "\00\10\00\00\00\10\00\00")
+            (data (i32.const 8192) {text:?})
+            (func $print (param $fd i32) (param $start i32) (param $len i32)
+                (i32.store (i32.const 0) (local.get $start))
+                (i32.store (i32.const 4) (local.get $len))
+                (drop (call $write (local.get $fd) (i32.const 0) (i32.const 1) (i32.const 8))))
+            (func $log
+                (drop (call $read (i32.const 0) (i32.const 16) (i32.const 1) (i32.const 8)))
+                (call $print (i32.const 2) (i32.const 4096) (i32.load (i32.const 8))))
+            (func (export "_start") {} (loop (call $log) (br 0))))"#,
+        script.concat()
+    );
+    wat::parse_str(source).expect("the module should be valid")
+}
+
 fn assemble(behavior: Behavior, custom_section: &str) -> Vec<u8> {
     let ((text, fault), server) = (behavior.fault(), include_str!("server.wat"));
     let (len, ticks) = (text.len(), u8::from(behavior == Behavior::Ticker));

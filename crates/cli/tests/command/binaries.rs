@@ -85,3 +85,34 @@ fn other_files_are_refused_with_advice() {
         assert_rejected(&["run", "playground", "--node", &temp_file(name, bytes)], &[name, part]);
     }
 }
+
+#[test]
+fn a_level_beyond_the_challenge_counts_only_if_asked_for() {
+    let check = [
+        "check",
+        "playground",
+        "--variant",
+        "unique-ids",
+        "--set",
+        "conventions=maelstrom",
+        "--seeds",
+        "0..1",
+    ];
+    let text = stdout_of(&check);
+    assert!(
+        text.contains("\ncrashes (beyond the challenge): FAILED") && text.contains("passes every level"),
+        "{text}"
+    );
+    let report = json_lines(&failure_of(&[&check[..], &["--level", "crashes", "--json"]].concat()));
+    assert_eq!([&report[0]["passed"], &report[0]["levels"][0]["required"]], [false; 2]);
+}
+
+#[test]
+fn efficiency_is_measured_only_under_the_conditions_of_the_goals() {
+    assert_rejected(&["check", "playground", "--efficiency"], &["broadcast"]);
+    let check = ["check", "playground", "--variant", "broadcast", "--efficiency"];
+    assert_rejected(&[&check[..], &["--set", "servers=2"]].concat(), &["remove the setting servers"]);
+    let file = temp_file("inefficient.wasm", &modules::go(Behavior::Panic));
+    let text = failure_of(&[&check[..], &["--node", &file]].concat());
+    assert!(text.contains("n0 stopped") && text.contains("Goal 3e not met"), "{text}");
+}

@@ -5,6 +5,7 @@
 //! the names and routes of its messages, and the result is an ordinary list of actions.
 
 mod episodes;
+mod maelstrom;
 mod traffic;
 
 use std::ops::Range;
@@ -14,7 +15,7 @@ use faultscope_sim::{Action, ActionTime, LinkSelector, Nemesis, ScheduledAction,
 
 use self::traffic::Traffic;
 use crate::analysis::check::{RunningTrial, Trial};
-use crate::analysis::fault_level::FaultLevel;
+use crate::analysis::fault_level::{CheckPlan, FaultLevel};
 use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::lab::coding_task::Probe;
@@ -63,6 +64,9 @@ pub(super) fn attack(level: FaultLevel, trial: &Trial, execution: &mut RunningTr
         patience_us: 0,
     };
     adversary.await_service();
+    if CheckPlan::new(trial.variant, &trial.settings).is_finite {
+        return adversary.play_maelstrom_faults();
+    }
     // A program that was slow to start has long timeouts.
     adversary.patience_us = (adversary.now_us * 3 / 2).clamp(1_500_000, 8_000_000);
     if trial.variant.coding_task().is_some_and(|task| task.needs_simultaneous_requests) {

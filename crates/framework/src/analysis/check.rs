@@ -11,10 +11,11 @@ use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::swarm::is_required;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::coding_task::OperationCost;
+use crate::lab::coding_task::{OperationCost, schema_for};
 use crate::lab::config_builder::{build_config, nemesis};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
+use crate::lab::settling::waiting_since_us;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
@@ -190,6 +191,27 @@ impl Trial {
         (self, result)
     }
 
+    /// Executes up to `max_steps` steps of a finite workload whose faults are repaired. Returns whether the run is over:
+    /// an invariant is violated, or every liveness property holds, or one has waited too long.
+    pub(super) fn play_finite(
+        &self,
+        execution: &mut RunningTrial,
+        max_steps: u64,
+        observer: &mut dyn FnMut(&Step),
+    ) -> bool {
+        let timeout_us = liveness_timeout_us(self.variant, &self.settings);
+        (0..max_steps).any(|_| {
+            let state = execution.run.head();
+            let due = state.properties.iter().filter(|property| property.is_due());
+            let since_us =
+                due.filter_map(|property| waiting_since_us(property, &state.world, timeout_us)).min();
+            let fault_us = execution.run.actions().last().map_or(0, |last| last.time.at_us);
+            since_us.is_none_or(|since_us| state.world.now_us() >= since_us.max(fault_us) + timeout_us)
+                || execution.has_violation()
+                || !execution.observe(u64::MAX, 1, observer)
+        })
+    }
+
     fn generate_faults(&self, options: NemesisOptions) -> Vec<ScheduledAction> {
         let config = build_config(self.variant, &self.settings, self.seed, false);
         let default = nemesis(self.variant, &self.settings, &config, options.seed, self.until_us);
@@ -213,7 +235,7 @@ impl Trial {
 
     /// Returns the trial's run spec.
     pub fn spec(&self) -> RunSpec {
-        let changed = self.variant.settings().into_iter().filter_map(|setting| {
+        let changed = schema_for(self.variant, &self.settings).into_iter().filter_map(|setting| {
             let value = self.settings.get(setting.key)?;
             (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
         });
@@ -277,7 +299,7 @@ pub(super) struct RunningTrial {
     pub(super) max_steps: u64,
     /// The number of replies by outcome, as in [`TrialResult::replies`].
     replies: [u64; 3],
-    cost: OperationCost,
+    pub(super) cost: OperationCost,
 }
 
 impl RunningTrial {

@@ -1,14 +1,17 @@
 //! Checks a user's program under increasingly hard faults.
 
+mod plan;
+
 use faultscope_sim::FaultKind;
 
+pub use self::plan::CheckPlan;
 use crate::analysis::adversary;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::Lab;
 use crate::lab::coding_task::OperationCost;
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::{Lab, liveness_timeout_us};
 use crate::strings;
 
 /// The default number of seeds per level.
@@ -20,7 +23,7 @@ const RECOVERY_US: u64 = 2_000_000;
 /// The number of steps after which a run ends if it has violated an invariant.
 const CHECK_INTERVAL_STEPS: u64 = 64;
 
-/// A set of fault kinds. Each level includes those before it.
+/// A set of fault kinds. Each level includes those before it, except in a finite test under Maelstrom's conventions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FaultLevel {
     /// No faults.
@@ -48,25 +51,6 @@ impl FaultLevel {
             [self as usize]
     }
 
-    /// Describes what this level tries in addition to the easier ones, as a phrase.
-    const fn tried(self) -> LocalizedText {
-        [strings::TRIED_NONE, strings::TRIED_LOSS, strings::TRIED_PARTITIONS, strings::TRIED_CRASHES]
-            [self as usize]
-    }
-
-    /// Describes what a pass of this level and the easier ones has and has not shown, in two sentences.
-    pub fn describe_coverage(self, lang: Lang) -> [String; 2] {
-        let (included, harder) = Self::ALL.split_at(self as usize + 1);
-        let list = |levels: &[Self], last: Option<LocalizedText>| {
-            let phrases = levels.iter().map(|level| level.tried()).chain(last).map(|text| text.get(lang));
-            phrases.collect::<Vec<_>>().join(if lang == Lang::En { "; " } else { "；" })
-        };
-        [
-            strings::TRIED.fill(lang, &[("faults", &list(included, None))]),
-            strings::NOT_TRIED.fill(lang, &[("faults", &list(harder, Some(strings::NEVER_TRIED)))]),
-        ]
-    }
-
     pub(super) fn kinds(self) -> &'static [FaultKind] {
         use FaultKind::{Crash, Latency, Loss, OneWayPartition, Partition};
         &[Loss, Latency, Partition, OneWayPartition, Crash][..[0, 2, 4, 5][self as usize]]
@@ -81,10 +65,16 @@ impl FaultLevel {
         }
         let actions = execution.run.actions().to_vec();
         let last_us = actions.last().map_or(0, |last| last.time.at_us + RECOVERY_US);
-        let until_us = trial.until_us.max(last_us).max(execution.run.head().world.now_us());
+        let is_finite = CheckPlan::new(trial.variant, &trial.settings).is_finite;
+        if is_finite {
+            trial.play_finite(&mut execution, u64::MAX, &mut |_| {});
+        }
+        // A run is extended in proportion to its length, and a large cluster takes longer to settle.
+        let min_us = trial.until_us.max(liveness_timeout_us(trial.variant, &trial.settings) / 2);
+        let until_us = min_us.max(last_us).max(execution.run.head().world.now_us());
         let trial = Trial { faults: FaultPlan::Scheduled(actions), until_us, ..trial };
-        while !execution.has_violation() && execution.play(until_us, CHECK_INTERVAL_STEPS) {}
-        let (trial, result) = if execution.has_violation() {
+        while !is_finite && !execution.has_violation() && execution.play(until_us, CHECK_INTERVAL_STEPS) {}
+        let (trial, result) = if is_finite || execution.has_violation() {
             let result = trial.result(execution);
             (trial, result)
         } else {

@@ -6,6 +6,7 @@ pub mod counterexample_lessons;
 
 pub mod ablation;
 mod adversary;
+pub mod efficiency;
 pub mod exercise_trials;
 pub mod experiment;
 pub mod explain;

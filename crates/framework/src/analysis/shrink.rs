@@ -20,6 +20,9 @@ use crate::lab::request_liveness::StallReason;
 /// The maximum number of replays spent on one counterexample.
 pub const MAX_REPLAYS: u32 = 500;
 
+/// The number of replays of a compiled program after which actions are only removed, and no longer simplified.
+const MAX_COMPILED_REPLAYS: u32 = 16;
+
 /// The time by which a candidate may delay the known violation, in microseconds.
 const MAX_DELAY_US: u64 = 1_000_000;
 
@@ -182,7 +185,8 @@ impl Shrinker<'_> {
     /// Returns whether replays remain beyond those reserved for the final minimality check.
     fn has_spare_replays(&self) -> bool {
         let reserve = 3 * self.best.actions.len() as u32;
-        self.replays + reserve < MAX_REPLAYS
+        let is_compiled = self.trial.settings.binary_digest().is_some();
+        self.replays + reserve < if is_compiled { MAX_COMPILED_REPLAYS } else { MAX_REPLAYS }
     }
 
     /// Tests `actions`, and keeps them as the best run if the violation persists.

@@ -6,9 +6,9 @@ use faultscope_core::{NodeId, Outcome};
 use faultscope_sim::{Payload, Property, Run, Step, StepKind, World};
 
 use crate::lab::i18n::{Lang, LocalizedText};
-use crate::lab::schema::{SettingValue, Settings};
+use crate::lab::schema::{Preset, Setting, SettingValue, Settings, with_presets};
 use crate::lab::units::{format_seconds, format_time};
-use crate::lab::{Lab, code_setting};
+use crate::lab::{Lab, Variant, code_setting};
 use crate::strings;
 
 /// A programming exercise: its statement, starter program and reference solution.
@@ -36,6 +36,58 @@ pub struct CodingTask {
     pub probe: fn(NodeId, u64, Probe) -> Vec<String>,
     /// Whether a check makes two requests arrive at the same instant, so that the clock cannot tell them apart.
     pub needs_simultaneous_requests: bool,
+    /// How the task is checked under Maelstrom's conventions.
+    pub maelstrom: MaelstromTest,
+    /// The task's efficiency goals, if it has any.
+    pub efficiency: Option<&'static EfficiencyTest>,
+}
+
+/// What differs when a task follows Maelstrom's conventions.
+pub struct MaelstromTest {
+    /// Returns whether the settings select these conventions.
+    pub is_selected: fn(&Settings) -> bool,
+    /// The settings whose defaults differ.
+    pub presets: &'static [Preset],
+    /// Whether the original challenge has network partitions.
+    pub has_partitions: bool,
+    /// Whether the workload ends. A run is then over as soon as its liveness properties hold.
+    pub is_finite: bool,
+}
+
+/// Returns the variant's test under Maelstrom's conventions, if `settings` select them.
+pub(crate) fn maelstrom_test(variant: &dyn Variant, settings: &Settings) -> Option<&'static MaelstromTest> {
+    Some(&variant.coding_task()?.maelstrom).filter(|test| (test.is_selected)(settings))
+}
+
+/// Returns the variant's settings, with the defaults of the conventions that `settings` select.
+pub(crate) fn schema_for(variant: &dyn Variant, settings: &Settings) -> Vec<Setting> {
+    with_presets(variant.settings(), maelstrom_test(variant, settings).map_or(&[], |test| test.presets))
+}
+
+/// The conditions under which a program's efficiency is measured, and its goals.
+pub struct EfficiencyTest {
+    /// The conditions, as a sentence.
+    pub conditions: LocalizedText,
+    /// The settings that differ from those of the task's [`MaelstromTest`], which they must select.
+    pub presets: &'static [Preset],
+    /// The number of requests in the run. At least 1.
+    pub requests: u64,
+    /// The goals, of which a program aims at one.
+    pub goals: &'static [EfficiencyGoal],
+    /// Given a run's reply steps, returns for each update the time until all reads saw it, in ascending order.
+    pub stable_latencies_ms: fn(&[Step]) -> Vec<u64>,
+}
+
+/// Exclusive upper limits on a program's cost.
+pub struct EfficiencyGoal {
+    /// The challenge that sets the goal, such as `3d`.
+    pub id: &'static str,
+    /// The limit on messages between servers per request.
+    pub messages_per_operation: u64,
+    /// The limit on the median stable latency.
+    pub median_latency_ms: u64,
+    /// The limit on the maximum stable latency.
+    pub max_latency_ms: u64,
 }
 
 /// A request that a check adds to the workload, so that it coincides with a fault.

@@ -595,6 +595,8 @@ pub trait Variant: Sync {
         let info = self.info();
         info.is_fair && id == request_liveness::STRINGS.id
             || info.claims.iter().any(|claim| claim.as_str() == id)
+            // A program must satisfy every property that its conventions select.
+            || self.coding_task().is_some()
     }
 
     /// See [`LabView::STATE`].

@@ -404,7 +404,14 @@ impl Settings {
         make: impl Fn(&P::Params, NodeId, u64, &mut dyn Environment) -> P::Command + Send + Sync + 'static,
     ) -> ClientWorkload<P> {
         let (low_us, high_us) = self.read(think_us);
-        ClientWorkload { start_us, think_us: low_us..high_us, count, make: Box::new(make) }
+        ClientWorkload {
+            start_us,
+            think_us: low_us..high_us,
+            count,
+            make: Box::new(make),
+            gate: None,
+            is_colocated: false,
+        }
     }
 
     /// Returns the longest duration setting, in microseconds. It bounds every timeout, lease and session in

@@ -29,13 +29,14 @@ pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
 
+use crate::lab::coding_task::maelstrom_test;
 use crate::lab::config_builder::{
     build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
     validate_actions,
 };
 use crate::lab::i18n::{self, Lang, LocalizedText};
 use crate::lab::open_error::OpenError;
-use crate::lab::schema::{Setting, Settings};
+use crate::lab::schema::{Setting, Settings, with_presets};
 use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant};
 use crate::run::comparison::{self, ComparisonSpec};
@@ -197,14 +198,19 @@ impl Session {
             let known = lab.variants.iter().map(|variant| variant.info().id).collect();
             OpenError::UnknownVariant(spec.variant.clone(), known)
         })?;
-        let schema = variant.settings();
+        let mut schema = variant.settings();
         let (applicable, inapplicable): (Vec<_>, Vec<_>) =
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
-        let settings = parse_settings(&schema, applicable.iter().map(|(key, value)| (&**key, &**value)))?;
+        let pairs = || applicable.iter().map(|(key, value)| (&**key, &**value));
+        let mut settings = parse_settings(&schema, pairs())?;
         if let Some((task, digest)) = variant.coding_task().zip(settings.binary_digest())
             && !(task.has_binary)(digest)
         {
             return Err(OpenError::MissingBinary(digest.to_owned()));
+        }
+        if let Some(test) = maelstrom_test(variant, &settings) {
+            schema = with_presets(schema, test.presets);
+            settings = parse_settings(&schema, pairs())?;
         }
         let config = build_config(variant, &settings, spec.seed, spec.manual);
         validate_actions(&config, &spec.actions)?;

@@ -6,6 +6,8 @@ use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
 use faultscope_sim::FaultKind;
 
 use super::model::ChallengeModel;
+use super::properties::gossip_glomers::is_maelstrom;
+use super::protocol::maelstrom::QUIET_US;
 use super::strings::{self, property, setting};
 
 /// The least time that a program gets to recover after the last fault, in microseconds. It allows for retries and
@@ -34,7 +36,12 @@ impl LabAssumptions for ChallengeModel {
     /// Returns the recovery time plus the time that one client needs to visit every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let request_us = settings.read(setting::THINK_US).1 + settings.round_trip_us();
-        RECOVERY_TIME_US + 2 * u64::from(settings.read(setting::SERVERS)) * request_us
+        // A failed final read gets a second chance, and the setup may take as long.
+        let recovery_us = match is_maelstrom(settings) {
+            true => 2 * (QUIET_US + settings.read(setting::TIMEOUT_US)),
+            false => RECOVERY_TIME_US,
+        };
+        recovery_us + 2 * u64::from(settings.read(setting::SERVERS)) * request_us
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
@@ -42,6 +49,9 @@ impl LabAssumptions for ChallengeModel {
             description: strings::LONG_TIMEOUT,
             needed_for: &[
                 property::AVAILABLE,
+                property::TOTAL_AVAILABILITY,
+                property::SUCCEEDS,
+                property::FINAL_READS,
                 property::RESPONSIVE,
                 property::DELIVERED,
                 property::CONVERGES,

@@ -18,6 +18,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::{ChallengeModel, handler_call, parse, probe};
+use self::properties::gossip_glomers;
 use self::protocol::Challenge;
 use self::protocol::client::{MAX_DELTA, MAX_VALUE};
 use self::protocol::state_machine::PlaygroundNode;
@@ -65,6 +66,8 @@ macro_rules! challenge {
             trace_failure,
             probe: |server, at_us, kind| probe(Challenge::$challenge, server, at_us, kind),
             needs_simultaneous_requests: matches!(Challenge::$challenge, Challenge::UniqueIds),
+            maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
+            efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
         &variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*]).row(ChallengeModel {
                 challenge: Challenge::$challenge,

@@ -9,11 +9,14 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::schema::{CommandSchema, ParsedCommand, Setting, Settings, engine_settings};
 use faultscope_sandbox::Program;
-use faultscope_sim::{ParseCommandError, Property, SERVICE_ROLE, StepKind, TypedFactory};
+use faultscope_sim::{ClientWorkload, ParseCommandError, Property, SERVICE_ROLE, StepKind, TypedFactory};
 
-use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE, next_request};
+use super::properties::gossip_glomers::is_maelstrom;
+use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE};
+use super::protocol::maelstrom::{gate, next_request};
 use super::protocol::server::Call;
 use super::protocol::service::ServiceKind;
+use super::protocol::setup::SETUP_CLIENT;
 use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{Challenge, Operation, Params, Request, abbreviate};
 use super::strings::{command_name, setting};
@@ -79,17 +82,19 @@ pub(super) fn handler_call(
         matches!(step.kind, StepKind::Boot | StepKind::Restart | StepKind::Deliver | StepKind::Timer);
     let current = servers().find(|(id, _)| runs_handler && step.node == Some(*id));
     let (node, server) = current.or_else(|| servers().find(|(_, server)| server.failure().is_some()))?;
+    let params = world.params()?;
+    let message = |src: &str, body| format!(r#"{{"src":"{src}","body":{}}}"#, abbreviate(body, 400));
     let argument = match &server.call {
         Call::Init => String::new(),
         Call::Topology => r#"{"body":{"type":"topology",…}}"#.to_owned(),
-        Call::OnMessage(from, body) => {
-            format!(r#"{{"src":"{}","body":{}}}"#, world.params()?.name_of(*from), abbreviate(body, 400))
-        }
+        Call::Setup(body) => message(SETUP_CLIENT, body),
+        Call::OnMessage(from, body) => message(&params.name_of(*from), body),
+        Call::OnTimer(_) if params.program.is_binary() => String::new(),
         Call::OnTimer(name) => name.to_string(),
     };
     Some(HandlerCall {
         node,
-        handler: server.call.handler(),
+        handler: server.call.handler(params.program.is_binary()),
         argument,
         log: server.log.iter().map(ToString::to_string).collect(),
         error: server.failure().map(|failure| (properties::failure::describe(failure, lang), failure.line)),
@@ -97,9 +102,30 @@ pub(super) fn handler_call(
 }
 
 impl ChallengeModel {
-    /// Returns whether updates stop after a while, so that the replicas can converge.
-    fn converges(&self) -> bool {
-        matches!(self.challenge, Challenge::Broadcast | Challenge::Counter)
+    fn params(&self, settings: &Settings) -> Params {
+        let servers = settings.read(setting::SERVERS);
+        let source = settings.binary_digest().is_none().then(|| self.task.source(settings));
+        let services = ServiceKind::offered(self.challenge, source.as_deref());
+        Params {
+            challenge: self.challenge,
+            program: settings
+                .binary_digest()
+                .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
+            servers,
+            services,
+            update_window: settings
+                .read_offered(setting::UPDATE_WINDOW)
+                .filter(|_| self.has_update_window(settings))
+                .unwrap_or(0),
+            timeout_us: settings.read(setting::TIMEOUT_US),
+            is_maelstrom: is_maelstrom(settings),
+            rate: settings.read(setting::RATE),
+        }
+    }
+
+    /// Returns whether updates stop after a while, because the workload is finite or the replicas must converge.
+    fn has_update_window(&self, settings: &Settings) -> bool {
+        is_maelstrom(settings) || matches!(self.challenge, Challenge::Broadcast | Challenge::Counter)
     }
 }
 
@@ -109,14 +135,16 @@ impl LabModel for ChallengeModel {
     fn settings(&self) -> Vec<Setting> {
         let mut settings = vec![
             setting::CODE.schema(),
+            setting::CONVENTIONS.schema(),
             setting::SERVERS.schema(),
             setting::CLIENTS.schema(),
             setting::THINK_US.schema(),
             setting::TIMEOUT_US.schema(),
         ];
-        if self.converges() {
+        if self.challenge.is_gossip_glomers() {
             settings.push(setting::UPDATE_WINDOW.schema());
         }
+        settings.extend(self.task.efficiency.map(|_| setting::RATE.schema()));
         settings.extend(engine_settings((10_000, 30_000), (1_000, 3_000)));
         settings
     }
@@ -126,27 +154,22 @@ impl LabModel for ChallengeModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<PlaygroundNode> {
-        let servers = settings.read(setting::SERVERS);
-        let source = settings.binary_digest().is_none().then(|| self.task.source(settings));
-        let services = ServiceKind::offered(self.challenge, source.as_deref());
-        let groups = [(servers, 0), (services.len() as u16, SERVICE_ROLE)];
-        let params = Params {
-            challenge: self.challenge,
-            program: settings
-                .binary_digest()
-                .map_or_else(|| Program::new(&self.task.source(settings)), Program::binary),
-            servers,
-            services,
-            update_window: settings.read_offered(setting::UPDATE_WINDOW).unwrap_or(0),
-            timeout_us: settings.read(setting::TIMEOUT_US),
-        };
-        let workload = Some(settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request));
+        let params = self.params(settings);
+        let groups = [(params.servers, 0), (params.services.len() as u16, SERVICE_ROLE)];
+        let workload = Some(ClientWorkload {
+            gate: (params.is_maelstrom || params.rate > 0).then_some(gate),
+            is_colocated: params.rate > 0,
+            ..settings.workload(10_000..100_000, setting::THINK_US, u64::MAX, next_request)
+        });
         let factory = TypedFactory { params: Arc::new(params), workload, parse_command: self.parse_command };
         ClusterSpec::new(&groups, settings.read(setting::CLIENTS), factory)
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
-        let mut properties = properties::all(self.challenge);
+        let mut properties = match is_maelstrom(settings) {
+            true => properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS)),
+            false => properties::all(self.challenge),
+        };
         // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {
             property.had_obligation &= settings.read(setting::CLIENTS) > 0;
@@ -158,7 +181,12 @@ impl LabModel for ChallengeModel {
         Some(self.task)
     }
 
-    fn step_cost(&self, _: &Settings) -> u32 {
-        32
+    fn overriding_setting(&self, key: &str, settings: &Settings) -> Option<&'static str> {
+        let is_unused = key == setting::UPDATE_WINDOW.key && !self.has_update_window(settings);
+        is_unused.then(|| setting::CONVENTIONS.schema().key)
+    }
+
+    fn step_cost(&self, settings: &Settings) -> u32 {
+        if settings.binary_digest().is_some() { 400 } else { 32 }
     }
 }

@@ -71,6 +71,8 @@ fn parse_command(args: &[&str]) -> Result<Command, ParseCommandError> {
 /// Returns the default workload.
 fn default_workload() -> ClientWorkload<Ring> {
     ClientWorkload {
+        gate: None,
+        is_colocated: false,
         start_us: 20_000..60_000,
         think_us: 5_000..40_000,
         count: u64::MAX,
@@ -105,7 +107,14 @@ fn slow_workload() -> ClientWorkload<Ring> {
         let index = number % u64::from(params.key_count().max(1));
         Command::Get { key: params.key_ids().start + index as u32 }
     });
-    ClientWorkload { start_us: 20_000..21_000, think_us: 60_000..61_000, count: u64::MAX, make }
+    ClientWorkload {
+        start_us: 20_000..21_000,
+        think_us: 60_000..61_000,
+        count: u64::MAX,
+        make,
+        gate: None,
+        is_colocated: false,
+    }
 }
 
 impl RingModel {

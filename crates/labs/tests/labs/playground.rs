@@ -1,8 +1,10 @@
 //! Tests that correct, flawed and broken programs get the right verdicts.
 
+mod conventions;
 mod mutants;
 mod names;
 mod services;
+mod setup;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{

@@ -29,6 +29,8 @@ const MAX_UNCROWDED_NODES: usize = 64;
 const CROWDED_PASSAGE_STEPS: u64 = 512;
 /// The maximum number of steps searched for an action's effects in a crowded run or a user's program.
 const MAX_COSTLY_EFFECT_STEPS: u64 = 1_500;
+/// The most work spent on looking ahead in a user's program, as the sum of the steps' costs.
+const MAX_PROGRAM_COST: u64 = 192_000;
 
 /// Returns the position of the last foreground effect after the cursor, or the cursor's own if there is none.
 ///
@@ -93,6 +95,9 @@ fn source<'a>(session: &'a Session, run: &'a Run) -> Source<'a> {
 /// Simulates `run` up to `limit_us` or `max_steps` beyond the cursor, and returns the position reached. Without a
 /// time limit, that is a step.
 fn look_ahead(session: &Session, run: &mut Run, limit_us: u64, max_steps: u64) -> CursorPosition {
+    let step_cost = u64::from(session.variant().step_cost(session.settings()).max(1));
+    let is_program = session.variant().coding_task().is_some();
+    let max_steps = if is_program { max_steps.min(MAX_PROGRAM_COST / step_cost) } else { max_steps };
     let (until_us, last_step) = (session.now_us().saturating_add(limit_us), session.step() + max_steps);
     run.play_until(until_us, last_step.saturating_sub(run.len()));
     let source = source(session, run);

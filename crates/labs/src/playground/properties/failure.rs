@@ -14,6 +14,14 @@ pub(in crate::playground) fn describe(failure: &Failure, lang: Lang) -> String {
         FailureKind::Binary(stop) => describe_stop(stop, lang),
         FailureKind::Overloaded => strings::OVERLOADED.get(lang).to_owned(),
         FailureKind::TooMuchRetained => strings::TOO_MUCH_RETAINED.get(lang).to_owned(),
+        FailureKind::UnknownDestination(dest) if faultscope_sandbox::SERVICE_IDS.contains(&dest.as_str()) => {
+            strings::UNKNOWN_SERVICE.fill(lang, &[("dest", dest)])
+        }
+        FailureKind::UnknownDestination(dest) => strings::UNKNOWN_DESTINATION.fill(lang, &[("dest", dest)]),
+        FailureKind::SetupTimeout(request) => strings::SETUP_TIMEOUT.fill(lang, &[("request", request)]),
+        FailureKind::SetupRefused(request, reply) => {
+            strings::SETUP_REFUSED.fill(lang, &[("request", request), ("reply", reply)])
+        }
         kind => kind.to_string(),
     }
 }

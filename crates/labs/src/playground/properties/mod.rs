@@ -2,8 +2,11 @@
 //! what clients observe.
 
 pub(super) mod failure;
+pub(super) mod gossip_glomers;
+pub(super) mod maelstrom;
 mod majority;
 pub(super) mod monotonic;
+mod stable_latency;
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -148,7 +151,8 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let Some(failure) = server.failure() else { return Observation::Held };
     let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
-    let location = format!("{}{line}", server.call.handler());
+    let location =
+        format!("{}{line}", server.call.handler(world.params().is_some_and(|it| it.program.is_binary())));
     Observation::violated(evidence::NoErrors {
         node: &id,
         location: &location,

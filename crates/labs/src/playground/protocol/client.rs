@@ -6,6 +6,7 @@ use faultscope_history::workload::echo::is_echoed;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::maelstrom::conform;
 use super::state_machine::PlaygroundNode;
 use super::{Answer, Challenge, Message, Note, Operation, Params, Reply, Request, Timer, abbreviate};
 
@@ -53,7 +54,11 @@ impl Client {
                     return fx.note(Note::Ignored);
                 };
                 let msg_id = request.operation.message_id(op);
-                let answer = interpret(request.operation, msg_id, &reply, &fx.node_config().servers);
+                let reply =
+                    if fx.params().is_maelstrom { conform(request.operation, reply) } else { Some(reply) };
+                let answer = reply.and_then(|reply| {
+                    interpret(request.operation, msg_id, &reply, &fx.node_config().servers)
+                });
                 let (answer, excerpt) =
                     (answer.unwrap_or(Answer::Malformed), abbreviate(&body.json, EXCERPT_CHARS));
                 fx.cancel_timer(Timer::Request(op));
@@ -68,7 +73,7 @@ impl Client {
                     );
                 }
             }
-            Input::Timer(Timer::Program(_)) => {}
+            Input::Timer(Timer::Program(_) | Timer::Setup) => {}
         }
     }
 }

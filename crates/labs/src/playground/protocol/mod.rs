@@ -1,9 +1,11 @@
 //! The playground's state machines, and the values that its servers and clients exchange.
 
 pub(super) mod client;
+pub(super) mod maelstrom;
 mod names;
 pub(super) mod server;
 pub(super) mod service;
+pub(super) mod setup;
 pub(super) mod state_machine;
 
 use std::ops::Bound;
@@ -43,10 +45,14 @@ pub(super) struct Params {
     pub(super) program: Program,
     pub(super) servers: u16,
     pub(super) services: Vec<service::ServiceKind>,
-    /// The number of initial requests per client that may be updates. It is 0 unless replicas must converge.
+    /// The number of initial requests per client that may be updates. A finite workload ends after them.
     pub(super) update_window: u64,
     /// The time that a client waits for a reply, in microseconds.
     pub(super) timeout_us: u64,
+    /// Whether the clients and properties follow Maelstrom's conventions, as they always do for a compiled program.
+    pub(super) is_maelstrom: bool,
+    /// The most requests per second of all clients together, or 0 for no limit.
+    pub(super) rate: u64,
 }
 
 /// A Maelstrom message body.
@@ -125,13 +131,15 @@ pub(super) enum Timer {
     Program(Arc<str>),
     /// The timeout of the request with this operation id.
     Request(u64),
+    /// The timeout of a server's setup request.
+    Setup,
 }
 
 impl faultscope_core::Timer for Timer {
     fn name(&self) -> &'static str {
         match self {
             Self::Program(_) => "timer",
-            Self::Request(_) => "request timeout",
+            Self::Request(_) | Self::Setup => "request timeout",
         }
     }
 }

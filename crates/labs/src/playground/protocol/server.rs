@@ -3,15 +3,12 @@
 use std::sync::Arc;
 
 use faultscope_core::{Effects, Input, NodeId};
-use faultscope_sandbox::{BootParams, Effect, Event, Failure, Process};
+use faultscope_sandbox::{BootParams, Effect, Event, Failure, FailureKind, Process};
 use serde::{Serialize, Serializer};
-use serde_json::{Map, json};
 
+use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
 use super::state_machine::PlaygroundNode;
-use super::{Challenge, Message, Note, Timer};
-
-/// The sender of the `topology` message. No such client exists, so the reply is discarded.
-const SETUP_CLIENT: &str = "c0";
+use super::{Challenge, Message, Note, Timer, abbreviate};
 
 /// A running program.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -25,6 +22,10 @@ pub(in crate::playground) struct Server {
     /// The label and colour from `node.show`.
     pub(in crate::playground) label: Arc<str>,
     pub(in crate::playground) color: u8,
+    setup: Option<Setup>,
+    /// A breach of Maelstrom's protocol that has stopped the server.
+    #[serde(skip)]
+    breach: Option<Failure>,
 }
 
 fn serialize_identity<S: Serializer>(process: &Process, serializer: S) -> Result<S::Ok, S::Error> {
@@ -39,14 +40,20 @@ pub(in crate::playground) enum Call {
     OnTimer(Arc<str>),
     /// `onMessage` with the `topology` request. Recorded only if that call fails.
     Topology,
+    /// A compiled program's `init` or `topology` request.
+    Setup(Arc<str>),
 }
 
 impl Call {
-    pub(in crate::playground) const fn handler(&self) -> &'static str {
-        match self {
-            Self::Init => "init",
-            Self::OnMessage(..) | Self::Topology => "onMessage",
-            Self::OnTimer(_) => "onTimer",
+    /// Returns the handler's name. A compiled program has none, so this names its kind of input.
+    pub(in crate::playground) const fn handler(&self, is_binary: bool) -> &'static str {
+        match (self, is_binary) {
+            (Self::Init, false) => "init",
+            (Self::Init, true) => "main",
+            (Self::OnTimer(_), false) => "onTimer",
+            (Self::OnTimer(_), true) => "timer",
+            (_, false) => "onMessage",
+            (_, true) => "stdin",
         }
     }
 }
@@ -57,23 +64,38 @@ impl Server {
         retained_bytes: usize,
         fx: &mut Effects<'_, PlaygroundNode>,
     ) -> Self {
-        let node_ids: Vec<String> = fx.node_config().servers.iter().map(NodeId::to_string).collect();
         let seed = fx.delay_us("program seed", 0..1 << 32) as u32;
         let (now_us, params) = (fx.now_us(), fx.params());
-        let process = params.program.boot(
-            now_us,
-            &BootParams { id: &fx.id().to_string(), node_ids: &node_ids, stored, seed, retained_bytes },
-        );
-        let mut server = Self { process, call: Call::Init, log: Vec::new(), label: "".into(), color: 0 };
+        let (id, node_ids) = (&params.name_of(fx.id()), &server_names(params));
+        let process = params.program.boot(now_us, &BootParams { id, node_ids, stored, seed, retained_bytes });
+        let setup = params.program.is_binary().then(|| Setup {
+            request: SetupRequest::Init,
+            needs_peers: !fx.is_restart(),
+            has_sent: false,
+            held: Vec::new(),
+        });
+        let mut server = Self {
+            process,
+            call: Call::Init,
+            log: Vec::new(),
+            label: "".into(),
+            color: 0,
+            setup,
+            breach: None,
+        };
         server.apply_effects(fx);
-        // Maelstrom sends this once. Here a restarted server gets it again, so that it need not be persisted.
-        if params.challenge == Challenge::Broadcast && server.failure().is_none() {
-            let event = Event::Message { src: SETUP_CLIENT, body: &grid_topology(&node_ids) };
-            server.process = server.process.handle(now_us, &event);
-            if server.failure().is_some() {
-                server.call = Call::Topology;
+        // Maelstrom sends these once. Here a restarted server gets them again, so that they need not be persisted.
+        if server.is_starting() {
+            server.request_setup(SetupRequest::Init, fx);
+        } else if params.challenge == Challenge::Broadcast && server.failure().is_none() {
+            server.run(
+                &Event::Message { src: SETUP_CLIENT, body: &grid_topology(node_ids, 1) },
+                Call::Topology,
+                fx,
+            );
+            if server.failure().is_none() {
+                server.call = Call::Init;
             }
-            server.apply_effects(fx);
         }
         server
     }
@@ -86,25 +108,104 @@ impl Server {
         if self.failure().is_some() {
             return;
         }
-        let now_us = fx.now_us();
-        (self.process, self.call) = match input {
-            Input::Message { from, body } => {
-                let event = Event::Message { src: &from.to_string(), body: &body.json };
-                (self.process.handle(now_us, &event), Call::OnMessage(from, body.json))
-            }
-            Input::Timer(Timer::Program(name)) => {
-                fx.note(Note::TimerRan { name: name.clone() });
-                (self.process.handle(now_us, &Event::Timer(&name)), Call::OnTimer(name))
-            }
-            Input::Timer(Timer::Request(_)) | Input::Command { .. } => return,
-        };
         self.log.clear();
-        self.apply_effects(fx);
+        match (input, &mut self.setup) {
+            (Input::Message { from, body }, Some(setup)) if !setup.admits(from, &body) => {
+                setup.held.push((from, body))
+            }
+            (Input::Message { from, body }, _) => self.receive(from, &body, fx),
+            (Input::Timer(Timer::Program(name)), _) => {
+                if !fx.params().program.is_binary() {
+                    fx.note(Note::TimerRan { name: name.clone() });
+                }
+                self.run(&Event::Timer(&name), Call::OnTimer(name.clone()), fx);
+            }
+            (Input::Timer(Timer::Setup), &mut Some(Setup { request, .. })) => {
+                self.stop(FailureKind::SetupTimeout(request.kind()), fx);
+            }
+            (Input::Timer(Timer::Request(_) | Timer::Setup) | Input::Command { .. }, _) => {}
+        }
     }
 
     /// Returns the failure that has stopped the program, if any.
     pub(in crate::playground) fn failure(&self) -> Option<&Failure> {
-        self.process.failure()
+        self.process.failure().or(self.breach.as_ref())
+    }
+
+    /// Returns whether the program runs, and has yet to answer a setup request.
+    pub(super) fn is_starting(&self) -> bool {
+        self.setup.is_some() && self.failure().is_none()
+    }
+
+    fn stop(&mut self, kind: FailureKind, fx: &mut Effects<'_, PlaygroundNode>) {
+        fx.note(Note::Stopped { error: kind.to_string() });
+        self.breach = Some(kind.into());
+    }
+
+    fn receive(&mut self, from: NodeId, message: &Message, fx: &mut Effects<'_, PlaygroundNode>) {
+        let event = Event::Message { src: &fx.params().name_of(from), body: &message.json };
+        self.run(&event, Call::OnMessage(from, message.json.clone()), fx);
+    }
+
+    /// Passes an event to the program, unless it has stopped.
+    fn run(&mut self, event: &Event<'_>, call: Call, fx: &mut Effects<'_, PlaygroundNode>) {
+        if self.failure().is_none() {
+            (self.process, self.call) = (self.process.handle(fx.now_us(), event), call);
+            self.apply_effects(fx);
+            self.continue_setup(fx);
+        }
+    }
+
+    fn request_setup(&mut self, request: SetupRequest, fx: &mut Effects<'_, PlaygroundNode>) {
+        let body = request.body(fx.params(), fx.id());
+        fx.set_timer(Timer::Setup, SETUP_TIMEOUT_US);
+        self.run(&Event::Message { src: SETUP_CLIENT, body: &body }, Call::Setup(body.clone()), fx);
+    }
+
+    /// If the program has just answered its setup request, passes it the next one, or else the messages that were held.
+    fn continue_setup(&mut self, fx: &mut Effects<'_, PlaygroundNode>) {
+        let Some(setup) = self.setup.as_mut().filter(|_| self.breach.is_none()) else { return };
+        let request = setup.request;
+        let reply = self.process.effects().iter().find_map(|effect| match effect {
+            Effect::Send { dest, body, .. } if dest == SETUP_CLIENT => {
+                Some((request.has_succeeded(body)?, body))
+            }
+            _ => None,
+        });
+        match (reply, request.next(fx.params().challenge)) {
+            (None, _) => {}
+            (Some((false, body)), _) => {
+                self.stop(FailureKind::SetupRefused(request.kind(), abbreviate(body, 200)), fx)
+            }
+            (Some(_), Some(next)) => {
+                setup.request = next;
+                self.request_setup(next, fx);
+            }
+            (Some(_), None) => {
+                fx.cancel_timer(Timer::Setup);
+                for (from, message) in self.setup.take().into_iter().flat_map(|setup| setup.held) {
+                    self.receive(from, &message, fx);
+                }
+            }
+        }
+    }
+
+    /// Sends a message. Maelstrom stops reading the output of a node that names an unknown recipient.
+    fn send(&mut self, dest: &str, message: Message, fx: &mut Effects<'_, PlaygroundNode>) {
+        let (config, params) = (fx.node_config(), fx.params());
+        match params.node_named(dest).filter(|id| !id.is_client() || config.clients.contains(id)) {
+            _ if dest == SETUP_CLIENT || self.breach.is_some() => {}
+            Some(to) => {
+                if let Some(setup) = &mut self.setup {
+                    setup.has_sent = true;
+                    setup.needs_peers |= config.servers.contains(&to);
+                }
+                fx.send(to, message);
+            }
+            // The JavaScript API discards a message to an unknown client.
+            None if !params.program.is_binary() && dest.starts_with('c') => {}
+            None => self.stop(FailureKind::UnknownDestination(abbreviate(dest, 40)), fx),
+        }
     }
 
     fn apply_effects(&mut self, fx: &mut Effects<'_, PlaygroundNode>) {
@@ -118,17 +219,14 @@ impl Server {
         if let Some(failure) = self.process.failure() {
             fx.note(Note::Stopped { error: failure.kind.to_string() });
         }
-        let config = fx.node_config();
-        for effect in self.process.effects() {
+        for effect in self.process.clone().effects() {
             match effect {
                 Effect::Send { dest, kind, is_reply, body } => {
-                    let exists = |id: &NodeId| config.servers.contains(id) || config.clients.contains(id);
-                    if let Some(to) = dest.parse().ok().filter(exists) {
-                        fx.send(
-                            to,
-                            Message { kind: kind.as_str().into(), is_reply: *is_reply, json: body.clone() },
-                        );
-                    }
+                    self.send(
+                        dest,
+                        Message { kind: kind.as_str().into(), is_reply: *is_reply, json: body.clone() },
+                        fx,
+                    );
                 }
                 Effect::SetTimer(name, after_us) => fx.set_timer(Timer::Program(name.clone()), *after_us),
                 Effect::ClearTimer(name) => fx.cancel_timer(Timer::Program(name.clone())),
@@ -144,18 +242,4 @@ impl Server {
             }
         }
     }
-}
-
-/// Returns the `topology` request for a square grid, which is Maelstrom's default.
-fn grid_topology(node_ids: &[String]) -> String {
-    let side = (1..).find(|side| side * side >= node_ids.len()).unwrap_or(1);
-    let distance =
-        |one: usize, other: usize| (one / side).abs_diff(other / side) + (one % side).abs_diff(other % side);
-    let neighbors = |index| {
-        let adjacent = node_ids.iter().enumerate().filter(move |(other, _)| distance(index, *other) == 1);
-        adjacent.map(|(_, id)| id.as_str()).collect()
-    };
-    let topology: Map<_, _> =
-        node_ids.iter().enumerate().map(|(index, id)| (id.clone(), neighbors(index))).collect();
-    json!({ "type": "topology", "topology": topology, "msg_id": 1 }).to_string()
 }

@@ -7,7 +7,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
-use faultscope_sim::{Observation, Property, Run};
+use faultscope_sim::{MonitorStatus, Observation, Property, Run};
 use serde_json::Value;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
@@ -30,7 +30,13 @@ pub(in crate::playground) fn trace_failure(
 ) -> FailureTrace {
     let transcript = Transcript::new(run, property, last);
     let mut tracer = Tracer { transcript: &transcript, lang, trace: FailureTrace::default() };
-    let obligation = property.obligation();
+    // Under Maelstrom's conventions, a final read violates these as invariants.
+    let is_goal = [property::DELIVERED, property::CONVERGES].iter().any(|id| property.id == id.as_str());
+    let is_violated = property.is_violated() && !is_goal;
+    let obligation = match &property.status {
+        MonitorStatus::Triggered { evidence, .. } if is_goal => Some(evidence.clone()),
+        _ => property.obligation(),
+    };
     let evidence = |name| obligation.as_ref()?.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
     let node = evidence("node").and_then(|node| node.parse().ok());
     let message = evidence("message").and_then(|message| message.parse().ok());
@@ -40,8 +46,8 @@ pub(in crate::playground) fn trace_failure(
     match (transcript.latest(&|exchange| exchange.end() == last), node.zip(message)) {
         _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
         (Some(exchange), _) if is_monotonic => tracer.regressed_reply(exchange),
-        (Some(exchange), _) if property.is_violated() => tracer.wrong_reply(exchange),
-        _ if property.is_violated() => {
+        (Some(exchange), _) if is_violated => tracer.wrong_reply(exchange),
+        _ if is_violated => {
             tracer.faults_since(0, None);
             tracer.add(transcript.last, strings::TRACE_VIOLATED, &[]);
         }

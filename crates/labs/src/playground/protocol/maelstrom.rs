@@ -1,0 +1,118 @@
+//! The clients under Maelstrom's conventions: a finite workload, a quiet period, and final reads.
+//!
+//! The sources are `core.clj`, `client.clj` and the workloads' schemas in jepsen-io/maelstrom.
+
+use faultscope_core::{Environment, NodeId};
+use faultscope_sim::{Status, stable_hash};
+use serde_json::Value;
+
+use super::server::Server;
+use super::{Challenge, Operation, Params, Request, client};
+use crate::playground::World;
+
+/// The time without a request or a change of faults before the final reads, in microseconds.
+pub(in crate::playground) const QUIET_US: u64 = 10_000_000;
+/// The interval at which clients look whether all servers are set up, in microseconds.
+const SETUP_POLL_US: u64 = 50_000;
+
+impl Challenge {
+    /// Returns whether this is a Gossip Glomers challenge. Only those have a finite workload.
+    pub(in crate::playground) const fn is_gossip_glomers(self) -> bool {
+        !matches!(self, Self::LeaderElection | Self::KeyValue)
+    }
+}
+
+impl Params {
+    /// Returns whether each client stops after `update_window` requests.
+    pub(in crate::playground) const fn is_finite(&self) -> bool {
+        self.is_maelstrom && self.challenge.is_gossip_glomers()
+    }
+
+    /// Returns the request that every server gets after the quiet period, if there is one.
+    pub(in crate::playground) const fn final_read(&self) -> Option<Operation> {
+        match self.challenge {
+            Challenge::Broadcast => Some(Operation::ReadMessages),
+            Challenge::Counter => Some(Operation::ReadCounter),
+            _ => None,
+        }
+    }
+}
+
+/// The workload's [`faultscope_sim::WorkloadGate`]. The first client repeats the final reads after each quiet period,
+/// so that they also follow a fault that the user injects later.
+pub(in crate::playground) fn gate(
+    world: &faultscope_sim::World,
+    client: NodeId,
+    number: u64,
+    due_us: u64,
+) -> Option<u64> {
+    let world = World::from(world);
+    let params = world.params()?;
+    let running = world.servers().filter(|node| node.status == Status::Up);
+    if number == 0 && running.filter_map(|node| node.machine()?.server()).any(Server::is_starting) {
+        return Some(due_us + SETUP_POLL_US);
+    }
+    let Some(index) = number.checked_sub(params.update_window).filter(|_| params.is_finite()) else {
+        // Each request has a slot of time, and a random place within it.
+        let slot = number * world.clients().len() as u64 + u64::from(client.number());
+        let offset = stable_hash(&(world.config().seed, slot)) % 1_000_000;
+        return Some((slot * 1_000_000 + offset).checked_div(params.rate).unwrap_or(due_us));
+    };
+    params.final_read().filter(|_| client.number() == 1)?;
+    Some(match index % u64::from(params.servers) {
+        0 => world.last_reply_us().max(world.last_intervention_us()) + QUIET_US,
+        _ => due_us,
+    })
+}
+
+/// Generates a client's request with this 0-based number. Half of those before the final reads are updates.
+pub(in crate::playground) fn next_request(
+    params: &Params,
+    client: NodeId,
+    number: u64,
+    env: &mut dyn Environment,
+) -> Request {
+    let Some(read) = params.final_read().filter(|_| params.is_maelstrom) else {
+        return client::next_request(params, client, number, env);
+    };
+    if let Some(index) = number.checked_sub(params.update_window) {
+        return Request {
+            server: NodeId::server((index % u64::from(params.servers)) as u16 + 1),
+            operation: read,
+        };
+    }
+    let operation = match (env.choose("update", 2), params.challenge) {
+        (0, _) => read,
+        (_, Challenge::Broadcast) => Operation::Broadcast,
+        _ => Operation::Add { delta: (1 + env.choose("delta", client::MAX_DELTA)).into() },
+    };
+    Request { server: NodeId::server(env.choose("server", params.servers.into()) as u16 + 1), operation }
+}
+
+/// Applies Maelstrom's schemas to a reply. Returns `None` if it has a field that they do not allow.
+pub(super) fn conform(operation: Operation, mut reply: Value) -> Option<Value> {
+    // Maelstrom has no election, and does not validate errors.
+    if operation == Operation::GetLeader || reply["type"] == "error" {
+        return Some(reply);
+    }
+    let result = match operation {
+        Operation::Echo => Some("echo"),
+        Operation::Generate | Operation::GenerateAfterRestart => Some("id"),
+        Operation::ReadMessages => Some("messages"),
+        Operation::ReadCounter | Operation::ReadKey { .. } => Some("value"),
+        Operation::Broadcast
+        | Operation::Add { .. }
+        | Operation::GetLeader
+        | Operation::Write { .. }
+        | Operation::CompareAndSet { .. } => None,
+    };
+    // An empty list may be `null`, as Go writes it. Values that nobody has broadcast are ignored.
+    match reply.get_mut("messages") {
+        Some(messages @ Value::Null) => *messages = Value::Array(Vec::new()),
+        Some(Value::Array(messages)) => messages.retain(Value::is_u64),
+        _ => {}
+    }
+    let is_allowed =
+        |key: &String| ["type", "msg_id", "in_reply_to"].contains(&key.as_str()) || result == Some(key);
+    reply.as_object()?.keys().all(is_allowed).then_some(reply)
+}
