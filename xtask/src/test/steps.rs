@@ -197,7 +197,17 @@ fn test_wasmtime(runner: &Runner) -> Result<()> {
             .args(["--test", "wasmtime"])
             .args(DENY_WARNINGS),
     )?;
-    runner.run_tests(cargo_test().args(WITH_WASMTIME).args(["--test", "wasmtime"]))
+    // Selecting the CLI as well enables Wasmtime in the WASI host, whose unit tests then compare both engines.
+    runner.run_tests(cargo().args([
+        "test",
+        "-p",
+        "faultscope-cli",
+        "-p",
+        "faultscope-wasi",
+        "--lib",
+        "--test",
+        "wasmtime",
+    ]))
 }
 
 fn test_trunk(runner: &Runner) -> Result<()> {
