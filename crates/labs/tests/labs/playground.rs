@@ -3,6 +3,7 @@
 mod conventions;
 mod mutants;
 mod names;
+mod service_replies;
 mod services;
 mod setup;
 

@@ -1,8 +1,6 @@
 //! Maelstrom's key-value services (`doc/services.md` and `src/maelstrom/service.clj` in jepsen-io/maelstrom).
 
 mod store;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The capacity of a store, in bytes of JSON plus [`ENTRY_BYTES`] per key.
-pub(super) const MAX_BYTES: u64 = 4 << 20;
+const MAX_BYTES: u64 = 4 << 20;
 const ENTRY_BYTES: u64 = 64;
 
 const TEMPORARILY_UNAVAILABLE: u64 = 11;
