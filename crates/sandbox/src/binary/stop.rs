@@ -4,7 +4,7 @@
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, thiserror::Error)]
 pub enum Stop {
     /// A panic or fatal error of the language's runtime, with its message and, if known, `(file:line)`.
-    #[error("panic: {0}")]
+    #[error("panic: “{0}”")]
     Panic(String),
     /// The program exited with this status. The text is the last line that it logged in that step, or is empty.
     #[error("exit status {0}")]

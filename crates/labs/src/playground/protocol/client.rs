@@ -56,9 +56,8 @@ impl Client {
                 let msg_id = request.operation.message_id(op);
                 let reply =
                     if fx.params().is_maelstrom { conform(request.operation, reply) } else { Some(reply) };
-                let answer = reply.and_then(|reply| {
-                    interpret(request.operation, msg_id, &reply, &fx.node_config().servers)
-                });
+                let answer =
+                    reply.and_then(|reply| interpret(request.operation, msg_id, &reply, fx.params()));
                 let (answer, excerpt) =
                     (answer.unwrap_or(Answer::Malformed), abbreviate(&body.json, EXCERPT_CHARS));
                 fx.cancel_timer(Timer::Request(op));
@@ -106,7 +105,7 @@ pub(in crate::playground) fn expected_reply(operation: Operation, msg_id: u64) -
 }
 
 /// Returns the meaning of a reply, or `None` if it is malformed.
-fn interpret(operation: Operation, msg_id: u64, reply: &Value, servers: &[NodeId]) -> Option<Answer> {
+fn interpret(operation: Operation, msg_id: u64, reply: &Value, params: &Params) -> Option<Answer> {
     let kind = reply["type"].as_str()?;
     if kind == "error" {
         return Some(match (operation, reply["code"].as_u64()?) {
@@ -134,7 +133,7 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, servers: &[NodeId
         Operation::GetLeader => {
             let leader = match &reply["leader"] {
                 Value::Null => None,
-                leader => Some(leader.as_str()?.parse().ok().filter(|id| servers.contains(id))?),
+                leader => Some(params.server_ids().find(|&id| *leader == params.name_of(id))?),
             };
             Some(Answer::Leader { term: reply["term"].as_u64()?, leader })
         }

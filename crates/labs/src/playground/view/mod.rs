@@ -24,7 +24,9 @@ use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
 use super::properties::leader_name;
 use super::protocol::state_machine::PlaygroundNode;
-use super::protocol::{Answer, Challenge, Message, Operation, Reply, Request, abbreviate, parse_for_display};
+use super::protocol::{
+    Answer, Challenge, Message, Operation, Params, Reply, Request, abbreviate, parse_for_display,
+};
 use super::{Node, World, strings};
 
 /// The longest payload shown on a message, in characters.
@@ -145,7 +147,11 @@ fn draw_cost(history: &Observations, diagram: &mut Diagram<'_>, mut rect: Rect) 
 }
 
 /// Returns a long and a short description of a server's latest answer, and their colour.
-fn describe(Observation { reply, missing, sum }: &Observation, lang: Lang) -> ([String; 2], Tint) {
+fn describe(
+    Observation { reply, missing, sum }: &Observation,
+    params: &Params,
+    lang: Lang,
+) -> ([String; 2], Tint) {
     let kind = reply.request.operation.kind();
     let (result, tint) = match (&reply.answer, reply.request.operation) {
         (Answer::Messages(_), _) if !missing.is_empty() => {
@@ -164,6 +170,9 @@ fn describe(Observation { reply, missing, sum }: &Observation, lang: Lang) -> ([
         (Answer::Missing, Operation::ReadKey { key }) => (format!("k{key} = ∅"), Tint::Neutral),
         (Answer::Done, Operation::Write { key, value } | Operation::CompareAndSet { key, to: value, .. }) => {
             (format!("k{key} ← {value}"), Tint::Neutral)
+        }
+        (&Answer::Leader { term, leader: Some(leader) }, _) => {
+            (format!("{} (T{term})", params.name_of(leader)), Tint::Neutral)
         }
         (answer, _) => {
             (describe_answer(answer, lang), if reply.is_ok() { Tint::Neutral } else { Tint::Warn })

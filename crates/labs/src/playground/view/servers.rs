@@ -99,8 +99,8 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
             title_tint.text(),
         );
     }
-    if let Some(observation) = observation {
-        let ([long, short], tint) = describe(observation, lang);
+    if let Some((observation, params)) = observation.zip(node.params()) {
+        let ([long, short], tint) = describe(observation, params, lang);
         let (line, font) = (lines.take_top(LINE_HEIGHT), font::BODY.anchored(slot.anchor));
         if widgets.first_fitting(line, &[&long], font, tint.text()) == 0.0 {
             widgets.text(line, &short, font, tint.text());
