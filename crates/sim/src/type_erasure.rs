@@ -511,7 +511,9 @@ pub struct ClientWorkload<P: Protocol> {
 /// Decides when a client may issue a command, given the world, the client, the command's 0-based number and the time at
 /// which it is due. Returns the earliest time, at which it is asked again, or `None` to end the client's workload. Times
 /// are in microseconds. It must not postpone a command for ever in a world that does not change.
-pub type WorkloadGate = fn(&crate::World, NodeId, u64, u64) -> Option<u64>;
+///
+/// The world is a type-erased `World`, because that type depends on this module.
+pub type WorkloadGate = fn(&dyn Any, NodeId, u64, u64) -> Option<u64>;
 
 /// Creates the nodes of a run and parses or generates their commands.
 pub trait Factory: Send + Sync {

@@ -645,7 +645,7 @@ impl World {
     /// Postpones or discards the event of a workload command if the workload's gate says so. Returns whether it did.
     fn try_postpone(&mut self, at_us: u64, kind: EventKind, client: NodeId, number: u64) -> bool {
         let Some(gate) = self.config.factory.workload_gate() else { return false };
-        let Some(earliest_us) = gate(self, client, number, at_us) else { return true };
+        let Some(earliest_us) = gate(&*self, client, number, at_us) else { return true };
         if earliest_us > at_us {
             self.schedule(earliest_us, kind);
         }

@@ -2,6 +2,8 @@
 //!
 //! The sources are `core.clj`, `client.clj` and the workloads' schemas in jepsen-io/maelstrom.
 
+use std::any::Any;
+
 use faultscope_core::{Environment, NodeId};
 use faultscope_sim::{Status, stable_hash};
 use serde_json::Value;
@@ -40,13 +42,8 @@ impl Params {
 
 /// The workload's [`faultscope_sim::WorkloadGate`]. The first client repeats the final reads after each quiet period,
 /// so that they also follow a fault that the user injects later.
-pub(in crate::playground) fn gate(
-    world: &faultscope_sim::World,
-    client: NodeId,
-    number: u64,
-    due_us: u64,
-) -> Option<u64> {
-    let world = World::from(world);
+pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, due_us: u64) -> Option<u64> {
+    let world = World::from(world.downcast_ref::<faultscope_sim::World>()?);
     let params = world.params()?;
     let running = world.servers().filter(|node| node.status == Status::Up);
     if number == 0 && running.filter_map(|node| node.machine()?.server()).any(Server::is_starting) {

@@ -1,7 +1,7 @@
 //! Tests that the fault levels find classic bugs and shortcuts, and accept slow but correct programs.
 
 use faultscope_framework::analysis::fault_level::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::fault_level::{DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;
@@ -200,7 +200,9 @@ fn applied_values_must_agree_but_for_the_order_of_fields() {
 
 #[test]
 fn pass_names_the_harder_levels_as_not_tried() {
-    let [tried, not_tried] = Loss.describe_coverage(Lang::En);
+    let session = faultscope_labs::open("playground:echo").unwrap();
+    let [tried, not_tried] =
+        CheckPlan::new(session.variant(), session.settings()).describe_coverage(&[Loss], Lang::En);
     assert!(tried.contains("late") && !tried.contains("partitions"), "{tried}");
     assert!(not_tried.contains("partitions") && not_tried.contains("clock skew"), "{not_tried}");
 }
