@@ -2,10 +2,12 @@
 //! error. `jepsen.log` has the same after the name of the logger, among other records. An operation may follow a
 //! timestamp.
 
+use std::collections::BTreeMap;
+
 use super::{Cursor, Entry, ReadError, ReadErrorKind, edn, excerpt};
-use crate::Value;
 use crate::stored::{StoredRun, logged_model};
 use crate::workload::transactions::Model;
+use crate::{Event, Value};
 
 /// The loggers through which Jepsen prints operations.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
@@ -13,6 +15,7 @@ const LEVELS: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// A line-by-line parser for both formats.
+#[derive(Default)]
 pub(super) struct LogParser {
     /// Whether the text is a log, rather than bare operations.
     is_log: bool,
@@ -25,6 +28,8 @@ pub(super) struct LogParser {
     /// Whether the log has reported Maelstrom's wait before the final reads.
     has_recovered: bool,
     model: Option<Model>,
+    /// The line on which each process crashed. The log then has a stack trace instead of the `:info` completion.
+    crash_lines: BTreeMap<Value, u64>,
 }
 
 impl LogParser {
@@ -32,28 +37,32 @@ impl LogParser {
         let first_line = text.trim_start().lines().next().unwrap_or_default();
         let is_log = text.contains("jepsen.") && find_operation(without_timestamp(first_line)) != Some(0);
         let model = if is_log { logged_model(text) } else { None };
-        Self {
-            is_log,
-            may_continue: is_log,
-            is_analysis: false,
-            is_running: false,
-            has_recovered: false,
-            model,
-        }
+        Self { is_log, may_continue: is_log, model, ..Self::default() }
     }
 
     /// Adds what the log's other records say about a run.
     pub(super) fn annotate(&self, run: &mut StoredRun) {
         (run.model, run.is_interrupted) = (self.model.unwrap_or(run.model), self.is_running);
+        for (index, operation) in run.operations.iter_mut().enumerate() {
+            if let (None, Some(&location)) = (operation.completed, self.crash_lines.get(&operation.process)) {
+                // The outcome is unknown, so the completion's place in the order does not matter.
+                run.events.push((index, true));
+                operation.completed = Some(Event { order: run.events.len() as u32, location });
+            }
+        }
     }
 
-    /// Follows the phases of the test through a line of a log that is not an operation.
-    fn track_phase(&mut self, text: &str) {
+    /// Notes what a line of a log that is not an operation says about the run.
+    fn note_record(&mut self, text: &str, line: u64) {
         let reports = |logger, message| self.is_log && text.contains(logger) && text.contains(message);
         self.is_analysis |= reports("jepsen.core", "Analyzing");
         self.is_running |= reports("jepsen.core", "Running test");
         self.is_running &= !reports("jepsen.core", "Run complete");
         self.has_recovered |= reports("jepsen.generator.interpreter", "Waiting for recovery");
+        let crashed = text.trim_end().strip_suffix(" crashed").and_then(|rest| rest.rsplit_once(" Process "));
+        if let Some(process) = crashed.and_then(|(_, process)| process.parse().ok()) {
+            self.crash_lines.insert(Value::Integer(process), line);
+        }
     }
 
     /// Reads one line. Returns `None` unless it is a client's operation.
@@ -66,7 +75,7 @@ impl LogParser {
         }
         let message = if self.is_log { logged_message(text) } else { Some(text) };
         let Some(message) = message.map(without_timestamp).filter(|message| is_operation(message)) else {
-            self.track_phase(text);
+            self.note_record(text, line);
             // Never skip an operation because of an unknown logger or prefix.
             if let Some(start) = find_operation(text).filter(|_| !self.is_analysis) {
                 return Err(ReadErrorKind::Prefix(excerpt(&text[start..])).at(line));

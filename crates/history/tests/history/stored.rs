@@ -175,6 +175,19 @@ fn truncated_run_is_neither_valid_nor_invalid() {
 }
 
 #[test]
+fn crash_in_a_log_completes_its_operation() {
+    let whole = log("0 add 1; 0 add 2 > info", "1 read nil > ok 3");
+    for (process, expected) in [(0, ""), (7, "truncated")] {
+        let crash =
+            format!("WARN jepsen.generator.interpreter: Process {process} crashed\n\tat clojure.lang");
+        assert_eq!(
+            summary(&read(&whole.replace("INFO jepsen.util: 0\t:info\t:add\t2", &crash)).unwrap()),
+            expected
+        );
+    }
+}
+
+#[test]
 fn logs_are_polled_in_order_and_in_full() {
     let valid = r#"0 assign ["9"]; 1 send [[:send "9" 1]] > ok [[:send "9" [10 1]]];
         1 send [[:send "9" 2]] > ok [[:send "9" [20 2]]]; 1 send [[:send "9" 3]] > ok [[:send "9" [30 3]]];
