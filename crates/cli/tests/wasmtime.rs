@@ -34,7 +34,16 @@ fn compare_program(name: &str, body: &str) -> String {
 
 #[test]
 fn solutions_agree_under_faults() {
-    for variant in ["echo", "unique-ids", "broadcast", "g-counter", "leader-election", "lin-kv"] {
+    for variant in [
+        "echo",
+        "unique-ids",
+        "broadcast",
+        "g-counter",
+        "kafka",
+        "txn-rw-register",
+        "leader-election",
+        "lin-kv",
+    ] {
         let spec = format!("playground:{variant};r1;s1;code=solution;@700000crash.n1;@900000restart.n1");
         assert!(compare(&["run", &spec, "--until", "2s"]).contains("no-errors: held"), "{variant}");
     }

@@ -7,6 +7,7 @@ use faultscope_sim::FaultKind;
 
 use super::model::ChallengeModel;
 use super::properties::gossip_glomers::is_maelstrom;
+use super::protocol::Challenge;
 use super::protocol::maelstrom::QUIET_US;
 use super::strings::{self, property, setting};
 
@@ -33,7 +34,7 @@ pub(super) const ASSUMPTIONS: Assumptions = Assumptions {
 };
 
 impl LabAssumptions for ChallengeModel {
-    /// Returns the recovery time plus the time that one client needs to visit every server twice.
+    /// Returns the recovery time plus the time that one client needs to read everything from every server twice.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let request_us = settings.read(setting::THINK_US).1 + settings.round_trip_us();
         // A failed final read gets a second chance, and the setup may take as long.
@@ -41,7 +42,9 @@ impl LabAssumptions for ChallengeModel {
             true => 2 * (QUIET_US + settings.read(setting::TIMEOUT_US)),
             false => RECOVERY_TIME_US,
         };
-        recovery_us + 2 * u64::from(settings.read(setting::SERVERS)) * request_us
+        // A consumer may commit, poll twice and list before it starts again, and each request may use a service.
+        let visits = if self.challenge == Challenge::Kafka { 12 } else { 2 };
+        recovery_us + visits * u64::from(settings.read(setting::SERVERS)) * request_us
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {
@@ -58,6 +61,10 @@ impl LabAssumptions for ChallengeModel {
                 property::FAILOVER,
                 property::AGREEMENT,
                 property::PROGRESS,
+                property::POLLED,
+                property::NO_LOST_WRITES,
+                property::COMMITS_KEPT,
+                property::REPLICATED,
                 property::MAJORITY_SERVES,
             ],
             holds: |settings| settings.read(setting::TIMEOUT_US) >= 8 * settings.round_trip_us(),

@@ -21,7 +21,9 @@ use self::model::{ChallengeModel, handler_call, parse, probe};
 use self::properties::gossip_glomers;
 use self::protocol::Challenge;
 use self::protocol::client::{MAX_DELTA, MAX_VALUE};
+use self::protocol::kafka::LOG_COUNT;
 use self::protocol::state_machine::PlaygroundNode;
+use self::protocol::transactions::REGISTER_COUNT;
 use self::strings::{argument, command, property, setting, variant};
 use self::view::trace_failure;
 
@@ -39,6 +41,10 @@ pub static LAB: Lab = Lab {
 
 const SERVER: Argument = argument::SERVER.argument(ArgumentKind::Server);
 const KEY: Argument = argument::KEY.argument(ArgumentKind::Number { min: 0, max: 1_000, default: 0 });
+const LOG: Argument =
+    argument::KEY.argument(ArgumentKind::Number { min: 0, max: LOG_COUNT as u64 - 1, default: 0 });
+const REGISTER: Argument =
+    argument::KEY.argument(ArgumentKind::Number { min: 0, max: REGISTER_COUNT as u64 - 1, default: 0 });
 const DELTA: Argument =
     argument::DELTA.argument(ArgumentKind::Number { min: 0, max: MAX_DELTA as u64, default: 1 });
 const VALUE_KIND: ArgumentKind = ArgumentKind::Number { min: 1, max: MAX_VALUE as u64, default: 1 };
@@ -105,6 +111,21 @@ static VARIANTS: &[&dyn Variant] = &[
         claims: [AVAILABLE, NO_OVERCOUNT, CONVERGES, MAJORITY_SERVES, MONOTONIC_VALUE],
         commands: [ADD(DELTA), READ()],
         preset: &[],
+    ),
+    challenge!(
+        Kafka, KAFKA, "kafka", TASK_KAFKA,
+        "send {key, msg} → send_ok {offset}\npoll {offsets: {key: offset}} → poll_ok {msgs: {key: [[offset, msg], …]}}\n\
+        commit_offsets {offsets} → commit_offsets_ok\nlist_committed_offsets {keys} → list_committed_offsets_ok {offsets}",
+        claims: [VALID_LOGS, VALID_COMMITS, POLLED, COMMITS_KEPT, MAJORITY_SERVES],
+        commands: [SEND(LOG), POLL(), CONSUME(), LIST()],
+        preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
+    ),
+    challenge!(
+        Transactions, TXN_RW_REGISTER, "txn-rw-register", TASK_TXN_RW_REGISTER,
+        "txn {txn: [[\"r\", key, null], [\"w\", key, value], …]} → txn_ok {txn}",
+        claims: [ISOLATED, REPLICATED, TOTAL_AVAILABILITY, MAJORITY_SERVES],
+        commands: [TXN(REGISTER), READ()],
+        preset: &[setting::SERVERS.preset(2), setting::CLIENTS.preset(4)],
     ),
     challenge!(
         LeaderElection, LEADER_ELECTION, "leader-election", TASK_LEADER_ELECTION, "leader → leader_ok {term, leader}",

@@ -13,11 +13,13 @@ use faultscope_sim::{ClientWorkload, ParseCommandError, Property, SERVICE_ROLE, 
 
 use super::properties::gossip_glomers::is_maelstrom;
 use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE};
+use super::protocol::kafka::{LOG_COUNT, Offsets};
 use super::protocol::maelstrom::{gate, next_request};
 use super::protocol::server::Call;
 use super::protocol::service::ServiceKind;
 use super::protocol::setup::SETUP_CLIENT;
 use super::protocol::state_machine::PlaygroundNode;
+use super::protocol::transactions::{Plan, REGISTER_COUNT};
 use super::protocol::{Challenge, Operation, Params, Request, abbreviate};
 use super::strings::{command_name, setting};
 use super::{World, properties};
@@ -46,6 +48,12 @@ pub(super) fn parse(
         (command_name::LEADER, _) => Operation::GetLeader,
         (command_name::WRITE, _) => Operation::Write { key: number(1), value: number(2) },
         (command_name::CAS, _) => Operation::CompareAndSet { key: number(1), from: number(2), to: number(3) },
+        (command_name::SEND, _) => Operation::Send { key: number(1) },
+        (command_name::POLL, _) => Operation::Poll { offsets: Offsets::START },
+        (command_name::CONSUME, _) => Operation::Consume,
+        (command_name::LIST, _) => Operation::ListOffsets,
+        (command_name::TXN, _) => Operation::Transaction { plan: Plan::update(number(1)) },
+        (_, Challenge::Transactions) => Operation::Transaction { plan: Plan::read_all() },
         (_, Challenge::Broadcast) => Operation::ReadMessages,
         (_, Challenge::Counter) => Operation::ReadCounter,
         _ => Operation::ReadKey { key: number(1) },
@@ -62,7 +70,12 @@ pub(super) fn probe(challenge: Challenge, server: NodeId, at_us: u64, probe: Pro
         (Challenge::LeaderElection, _) => (command_name::LEADER, vec![]),
         (Challenge::Broadcast, Probe::Update) => (command_name::BROADCAST, vec![]),
         (Challenge::Counter, Probe::Update) => (command_name::ADD, vec![1]),
-        (Challenge::Broadcast | Challenge::Counter, Probe::Query) => (command_name::READ, vec![]),
+        (Challenge::Kafka, Probe::Update) => (command_name::SEND, vec![key % LOG_COUNT as u64]),
+        (Challenge::Kafka, Probe::Query) => (command_name::POLL, vec![]),
+        (Challenge::Transactions, Probe::Update) => (command_name::TXN, vec![key % REGISTER_COUNT as u64]),
+        (Challenge::Broadcast | Challenge::Counter | Challenge::Transactions, Probe::Query) => {
+            (command_name::READ, vec![])
+        }
         (Challenge::KeyValue, Probe::Update) => {
             (command_name::WRITE, vec![key, 1 + at_us % u64::from(MAX_VALUE)])
         }
@@ -125,7 +138,11 @@ impl ChallengeModel {
 
     /// Returns whether updates stop after a while, because the workload is finite or the replicas must converge.
     fn has_update_window(&self, settings: &Settings) -> bool {
-        is_maelstrom(settings) || matches!(self.challenge, Challenge::Broadcast | Challenge::Counter)
+        is_maelstrom(settings)
+            || matches!(
+                self.challenge,
+                Challenge::Broadcast | Challenge::Counter | Challenge::Kafka | Challenge::Transactions
+            )
     }
 }
 
@@ -145,6 +162,9 @@ impl LabModel for ChallengeModel {
             settings.push(setting::UPDATE_WINDOW.schema());
         }
         settings.extend(self.task.efficiency.map(|_| setting::RATE.schema()));
+        if self.challenge == Challenge::Transactions {
+            settings.push(setting::CONSISTENCY.schema());
+        }
         settings.extend(engine_settings((10_000, 30_000), (1_000, 3_000)));
         settings
     }
@@ -166,9 +186,12 @@ impl LabModel for ChallengeModel {
     }
 
     fn properties(&self, settings: &Settings) -> Vec<Property> {
+        let model = settings.read_offered(setting::CONSISTENCY.into());
         let mut properties = match is_maelstrom(settings) {
-            true => properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS)),
-            false => properties::all(self.challenge),
+            true => {
+                properties::maelstrom::all(&self.params(settings), settings.read(setting::CLIENTS), model)
+            }
+            false => properties::all(self.challenge, model),
         };
         // Without clients there are no requests, so liveness has no obligation to meet.
         for property in &mut properties {

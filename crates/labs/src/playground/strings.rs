@@ -1,5 +1,7 @@
 //! Localised strings generated from `playground.i18n`.
 
+use faultscope_history::workload::transactions::Model;
+
 use super::protocol::{Note, Operation};
 
 include!(concat!(env!("OUT_DIR"), "/playground/playground.rs"));

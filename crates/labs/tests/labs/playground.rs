@@ -6,6 +6,7 @@ mod names;
 mod service_replies;
 mod services;
 mod setup;
+mod workloads;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::fault_level::{
@@ -90,6 +91,8 @@ fn starters_fail_at_their_level() {
         ("broadcast", FaultLevel::Loss, "delivered"),
         ("g-counter", FaultLevel::Loss, "converges"),
         ("leader-election", FaultLevel::Partitions, "one-leader|majority-elects"),
+        ("kafka", FaultLevel::None, "valid-logs"),
+        ("txn-rw-register", FaultLevel::None, "isolated"),
         ("lin-kv", FaultLevel::None, "linearizable"),
     ] {
         assert_fails(id, task(id).starter, level, property);
@@ -119,7 +122,12 @@ fn programs_that_answer_nothing_or_only_errors_fail() {
                 id,
                 source,
                 FaultLevel::None,
-                if id == "lin-kv" { "progress|majority-serves" } else { "available" },
+                match id {
+                    "lin-kv" => "progress|majority-serves",
+                    "kafka" => "polled|majority-serves",
+                    "txn-rw-register" => "total-availability",
+                    _ => "available",
+                },
             );
         }
     }

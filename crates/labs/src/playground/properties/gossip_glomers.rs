@@ -37,6 +37,8 @@ pub(in crate::playground) const fn maelstrom_test(challenge: Challenge) -> Maels
         Challenge::UniqueIds => (true, presets!(servers: 3, requests: 50, max_think_us: 3_000)),
         Challenge::Broadcast => (true, presets!(servers: 5, requests: 15, max_think_us: 300_000)),
         Challenge::Counter => (true, presets!(servers: 3, requests: 25, max_think_us: 60_000)),
+        Challenge::Kafka => (false, presets!(servers: 2, requests: 30, max_think_us: 20_000)),
+        Challenge::Transactions => (true, presets!(servers: 2, requests: 50, max_think_us: 6_000)),
         Challenge::LeaderElection | Challenge::KeyValue => (true, &[]),
     };
     MaelstromTest {

@@ -4,8 +4,10 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{NodeId, Outcome, Reply as _};
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::SetChecker;
+use faultscope_history::workload::transactions::Model;
 use faultscope_sim::{Action, ActiveFault, Evidence, IntoEvidence, Observation, Property, PropertyId};
 
+use super::kafka::NoLossGoal;
 use super::{Goal, eventually};
 use crate::playground::protocol::client::{expected_reply, request_body};
 use crate::playground::protocol::maelstrom::QUIET_US;
@@ -24,21 +26,26 @@ const STRICTER: &[PropertyId] = &[
     property::MONOTONIC_VALUE,
     property::DELIVERED,
     property::CONVERGES,
+    property::POLLED,
+    property::VALID_COMMITS,
+    property::COMMITS_KEPT,
+    property::REPLICATED,
 ];
 
 /// Returns the properties of a run with this many clients.
-pub(in crate::playground) fn all(params: &Params, clients: u16) -> Vec<Property> {
-    let is_total = matches!(params.challenge, Challenge::Echo | Challenge::UniqueIds);
-    let mut properties = super::all(params.challenge);
+pub(in crate::playground) fn all(params: &Params, clients: u16, model: Option<Model>) -> Vec<Property> {
+    let mut properties = super::all(params.challenge, model);
+    if matches!(params.challenge, Challenge::Echo | Challenge::UniqueIds) {
+        properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
+    }
+    let is_total = properties.iter().any(|it| it.id == property::TOTAL_AVAILABILITY.as_str());
     // A malformed reply is a request of unknown outcome, which only total availability forbids.
     let replies = (params.is_finite() && !is_total).then_some(&property::VALID_REPLIES);
     properties.retain(|it| !STRICTER.iter().chain(replies).any(|id| id.as_str() == it.id));
-    if is_total {
-        properties.push(property::TOTAL_AVAILABILITY.always(false, totally_available));
-    }
     properties.extend(match params.challenge {
         Challenge::Broadcast => Some(property::DELIVERED.always(Default::default(), delivered)),
         Challenge::Counter => Some(property::CONVERGES.always(Default::default(), converges)),
+        Challenge::Kafka => Some(eventually(property::NO_LOST_WRITES, NoLossGoal::default())),
         _ => None,
     });
     if params.is_finite() {
@@ -52,7 +59,7 @@ pub(in crate::playground) fn all(params: &Params, clients: u16) -> Vec<Property>
 }
 
 /// Checks that every request succeeds, until a fault other than a partition between servers.
-fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
+pub(super) fn totally_available(is_excused: &mut bool, world: World<'_>, step: Step<'_>) -> Observation {
     *is_excused |= match &step.action {
         Some(Action::Partition { from, to, .. }) => {
             to.is_empty() || !from.iter().chain(to).all(|id| world.config().servers.contains(id))

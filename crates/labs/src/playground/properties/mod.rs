@@ -3,10 +3,12 @@
 
 pub(super) mod failure;
 pub(super) mod gossip_glomers;
+pub(super) mod kafka;
 pub(super) mod maelstrom;
 mod majority;
 pub(super) mod monotonic;
 mod stable_latency;
+pub(super) mod transactions;
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -17,6 +19,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
 use faultscope_history::workload::counter::{Convergence, CounterChecker};
 use faultscope_history::workload::set::{ReadAnomaly, SetChecker};
+use faultscope_history::workload::transactions::Model;
 use faultscope_history::workload::unique_ids::IdChecker;
 use faultscope_sim::{
     Action, Evidence, IntoEvidence, Monitor, Observation, Property, PropertyId, PropertyKind, StableHasher,
@@ -33,12 +36,12 @@ use super::{Step, World};
 /// The time without a success after which a server or a kind of operation counts as stalled, in microseconds.
 const STALL_US: u64 = 3_000_000;
 
-/// Returns the properties of a challenge.
-pub(super) fn all(challenge: Challenge) -> Vec<Property> {
+/// Returns the properties of a challenge. Only transactions have a consistency `model`.
+pub(super) fn all(challenge: Challenge, model: Option<Model>) -> Vec<Property> {
     let mut properties =
         vec![property::NO_ERRORS.always((), no_errors), property::VALID_REPLIES.always((), valid_replies)];
-    // A store may refuse requests while it has no leader.
-    if challenge != Challenge::KeyValue {
+    // A store may refuse requests while it has no leader, and a send or a transaction may lose a conflict.
+    if !matches!(challenge, Challenge::KeyValue | Challenge::Kafka | Challenge::Transactions) {
         properties.push(property::AVAILABLE.always(false, available));
     }
     properties.extend(match challenge {
@@ -61,6 +64,8 @@ pub(super) fn all(challenge: Challenge) -> Vec<Property> {
                 eventually(property::CONVERGES, CounterConvergenceGoal::default()),
             ]
         }
+        Challenge::Kafka => kafka::all(),
+        Challenge::Transactions => model.map(transactions::all).unwrap_or_default(),
         Challenge::LeaderElection => vec![
             property::ONE_LEADER.always(PersistentMap::default(), one_leader),
             property::FAILOVER.always((), majority::failover),
@@ -85,7 +90,7 @@ pub(super) fn all(challenge: Challenge) -> Vec<Property> {
     }
     let monotonic = |id: PropertyId| id.always(monotonic::Answers::default(), monotonic::advances);
     properties.extend(match challenge {
-        Challenge::Echo | Challenge::UniqueIds => None,
+        Challenge::Echo | Challenge::UniqueIds | Challenge::Kafka | Challenge::Transactions => None,
         Challenge::Broadcast => Some(monotonic(property::MONOTONIC_MESSAGES)),
         Challenge::Counter => Some(monotonic(property::MONOTONIC_VALUE)),
         Challenge::LeaderElection => Some(monotonic(property::MONOTONIC_TERM)),
@@ -137,6 +142,14 @@ const fn key_result(reply: &Reply) -> Option<KeyResult> {
         Answer::Mismatch => Some(KeyResult::Mismatch),
         Answer::Done => Some(KeyResult::Written),
         _ => None,
+    }
+}
+
+const fn history_outcome(outcome: Outcome) -> faultscope_history::Outcome {
+    match outcome {
+        Outcome::Ok => faultscope_history::Outcome::Ok,
+        Outcome::Fail => faultscope_history::Outcome::Failed,
+        Outcome::Info => faultscope_history::Outcome::Unknown,
     }
 }
 

@@ -6,8 +6,10 @@ use faultscope_history::workload::echo::is_echoed;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::kafka::{self, Consumer, LOG_COUNT, Offsets};
 use super::maelstrom::conform;
 use super::state_machine::PlaygroundNode;
+use super::transactions::Plan;
 use super::{Answer, Challenge, Message, Note, Operation, Params, Reply, Request, Timer, abbreviate};
 
 const KEY_DOES_NOT_EXIST: u64 = 20;
@@ -24,6 +26,8 @@ const EXCERPT_CHARS: usize = 120;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub(in crate::playground) struct Client {
     pub(in crate::playground) pending: VecMap<u64, Request>,
+    #[serde(skip)]
+    consumers: VecMap<NodeId, Consumer>,
 }
 
 impl Client {
@@ -33,7 +37,10 @@ impl Client {
         fx: &mut Effects<'_, PlaygroundNode>,
     ) {
         match input {
-            Input::Command { op, body: request } => {
+            Input::Command { op, body: mut request } => {
+                if request.operation == Operation::Consume {
+                    request.operation = self.consumers.entry(request.server).or_default().next_operation();
+                }
                 let json = request_body(request.operation, request.operation.message_id(op)).into();
                 fx.send(
                     request.server,
@@ -60,6 +67,9 @@ impl Client {
                     reply.and_then(|reply| interpret(request.operation, msg_id, &reply, fx.params()));
                 let (answer, excerpt) =
                     (answer.unwrap_or(Answer::Malformed), abbreviate(&body.json, EXCERPT_CHARS));
+                if let Some(consumer) = self.consumers.get_mut(&request.server) {
+                    consumer.record(request.operation, &answer);
+                }
                 fx.cancel_timer(Timer::Request(op));
                 fx.reply(op, Reply { request, msg_id, answer, excerpt });
             }
@@ -86,6 +96,12 @@ pub(in crate::playground) fn request_body(operation: Operation, msg_id: u64) -> 
     let fields = match operation {
         Operation::Echo => format!(r#","echo":"{}""#, echo_text(msg_id)),
         Operation::Broadcast => format!(r#","message":{msg_id}"#),
+        Operation::Send { key } => format!(r#","key":"{key}","msg":{msg_id}"#),
+        Operation::Poll { offsets } | Operation::CommitOffsets { offsets } => {
+            format!(r#","offsets":{offsets}"#)
+        }
+        Operation::ListOffsets => format!(r#","keys":{}"#, kafka::keys()),
+        Operation::Transaction { plan } => format!(r#","txn":{}"#, plan.to_json(msg_id, "null")),
         _ => operation.arguments().into_iter().map(|(name, value)| format!(r#","{name}":{value}"#)).collect(),
     };
     format!(r#"{{"type":"{}"{fields},"msg_id":{msg_id}}}"#, operation.kind())
@@ -99,6 +115,10 @@ pub(in crate::playground) fn expected_reply(operation: Operation, msg_id: u64) -
         Operation::ReadMessages => r#","messages":[1,2,…]"#.to_owned(),
         Operation::ReadCounter | Operation::ReadKey { .. } => r#","value":0|1|…"#.to_owned(),
         Operation::GetLeader => r#","term":0|1|…,"leader":"n1"|…|null"#.to_owned(),
+        Operation::Send { .. } => r#","offset":0|1|…"#.to_owned(),
+        Operation::Poll { .. } => r#","msgs":{"0":[[offset,msg],…],…}"#.to_owned(),
+        Operation::ListOffsets => r#","offsets":{"0":0|1|…,…}"#.to_owned(),
+        Operation::Transaction { plan } => format!(r#","txn":{}"#, plan.to_json(msg_id, "null|…")),
         _ => String::new(),
     };
     format!(r#"{{"type":"{}_ok"{fields}}}"#, operation.kind())
@@ -137,7 +157,14 @@ fn interpret(operation: Operation, msg_id: u64, reply: &Value, params: &Params) 
             };
             Some(Answer::Leader { term: reply["term"].as_u64()?, leader })
         }
+        Operation::Send { .. } => reply["offset"].as_i64().map(Answer::Offset),
+        Operation::Consume | Operation::Poll { .. } => {
+            kafka::parse_records(&reply["msgs"]).map(Answer::Records)
+        }
+        Operation::ListOffsets => Offsets::parse(&reply["offsets"]).map(Answer::Offsets),
+        Operation::Transaction { plan } => plan.parse_reply(msg_id, &reply["txn"]).map(Answer::Accesses),
         Operation::Broadcast
+        | Operation::CommitOffsets { .. }
         | Operation::Add { .. }
         | Operation::Write { .. }
         | Operation::CompareAndSet { .. } => Some(Answer::Done),
@@ -164,6 +191,13 @@ pub(in crate::playground) fn next_request(
         Challenge::Broadcast => Operation::ReadMessages,
         Challenge::Counter if is_update => Operation::Add { delta: 1 + draw("delta", MAX_DELTA) },
         Challenge::Counter => Operation::ReadCounter,
+        Challenge::Kafka if is_update => Operation::Send { key: draw("key", LOG_COUNT as u32) },
+        Challenge::Kafka if (number / servers + u64::from(client.number())).is_multiple_of(4) => {
+            Operation::ListOffsets
+        }
+        Challenge::Kafka => Operation::Consume,
+        Challenge::Transactions if is_update => Operation::Transaction { plan: Plan::random(&mut draw) },
+        Challenge::Transactions => Operation::Transaction { plan: Plan::read_all() },
         Challenge::LeaderElection => Operation::GetLeader,
         Challenge::KeyValue => match draw("operation", 10) {
             0..3 => Operation::Write { key: current_key, value: 1 + draw("value", MAX_VALUE) },
@@ -179,6 +213,7 @@ pub(in crate::playground) fn next_request(
     let index = match operation {
         Operation::Echo | Operation::Generate | Operation::GetLeader => in_turn,
         Operation::ReadMessages | Operation::ReadCounter => in_turn,
+        Operation::Consume | Operation::ListOffsets | Operation::Transaction { .. } if !is_update => in_turn,
         _ => draw("server", params.servers.into()),
     };
     Request { server: NodeId::server(index as u16 + 1), operation }

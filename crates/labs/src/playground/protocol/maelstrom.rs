@@ -16,6 +16,8 @@ use crate::playground::World;
 pub(in crate::playground) const QUIET_US: u64 = 10_000_000;
 /// The interval at which clients look whether all servers are set up, in microseconds.
 const SETUP_POLL_US: u64 = 50_000;
+/// The time between two final polls of the logs, in microseconds.
+const FINAL_POLL_US: u64 = 200_000;
 
 impl Challenge {
     /// Returns whether this is a Gossip Glomers challenge. Only those have a finite workload.
@@ -55,6 +57,10 @@ pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, 
         let offset = stable_hash(&(world.config().seed, slot)) % 1_000_000;
         return Some((slot * 1_000_000 + offset).checked_div(params.rate).unwrap_or(due_us));
     };
+    // A poll may return only a part of a log, so one client keeps polling.
+    if params.challenge == Challenge::Kafka {
+        return (client.number() == 1).then(|| world.last_reply_us() + FINAL_POLL_US);
+    }
     params.final_read().filter(|_| client.number() == 1)?;
     Some(match index % u64::from(params.servers) {
         0 => world.last_reply_us().max(world.last_intervention_us()) + QUIET_US,
@@ -97,7 +103,12 @@ pub(super) fn conform(operation: Operation, mut reply: Value) -> Option<Value> {
         Operation::Generate | Operation::GenerateAfterRestart => Some("id"),
         Operation::ReadMessages => Some("messages"),
         Operation::ReadCounter | Operation::ReadKey { .. } => Some("value"),
+        Operation::Send { .. } => Some("offset"),
+        Operation::Consume | Operation::Poll { .. } => Some("msgs"),
+        Operation::ListOffsets => Some("offsets"),
+        Operation::Transaction { .. } => Some("txn"),
         Operation::Broadcast
+        | Operation::CommitOffsets { .. }
         | Operation::Add { .. }
         | Operation::GetLeader
         | Operation::Write { .. }

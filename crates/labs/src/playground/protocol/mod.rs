@@ -1,12 +1,14 @@
 //! The playground's state machines, and the values that its servers and clients exchange.
 
 pub(super) mod client;
+pub(super) mod kafka;
 pub(super) mod maelstrom;
 mod names;
 pub(super) mod server;
 pub(super) mod service;
 pub(super) mod setup;
 pub(super) mod state_machine;
+pub(super) mod transactions;
 
 use std::ops::Bound;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -18,6 +20,8 @@ use serde::ser::SerializeMap;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+use self::kafka::{Offsets, Records};
+use self::transactions::{Accesses, Plan};
 /// The longest message type that is used as a name, in bytes.
 const MAX_NAME_LEN: usize = 32;
 /// The number of distinct names per process. They are never freed.
@@ -35,6 +39,8 @@ pub(super) enum Challenge {
     Counter,
     LeaderElection,
     KeyValue,
+    Kafka,
+    Transactions,
 }
 
 /// The parameters of a run.
@@ -171,6 +177,22 @@ pub(super) enum Operation {
     },
     /// Requests an id with `msg_id` 1, as a client does after it restarts.
     GenerateAfterRestart,
+    /// Appends the request's `msg_id` to a log.
+    Send {
+        key: u64,
+    },
+    /// A poll or a commit, whichever the client's consumer needs next. The reply has that operation.
+    Consume,
+    Poll {
+        offsets: Offsets,
+    },
+    CommitOffsets {
+        offsets: Offsets,
+    },
+    ListOffsets,
+    Transaction {
+        plan: Plan,
+    },
 }
 
 impl Operation {
@@ -178,7 +200,7 @@ impl Operation {
     pub(super) fn arguments(self) -> Vec<(&'static str, u64)> {
         match self {
             Self::Add { delta } => vec![("delta", delta)],
-            Self::ReadKey { key } => vec![("key", key)],
+            Self::ReadKey { key } | Self::Send { key } => vec![("key", key)],
             Self::Write { key, value } => vec![("key", key), ("value", value)],
             Self::CompareAndSet { key, from, to } => vec![("key", key), ("from", from), ("to", to)],
             _ => Vec::new(),
@@ -201,6 +223,12 @@ impl Operation {
             Self::GetLeader => "leader",
             Self::Write { .. } => "write",
             Self::CompareAndSet { .. } => "cas",
+            Self::Send { .. } => "send",
+            Self::Consume => "consume",
+            Self::Poll { .. } => "poll",
+            Self::CommitOffsets { .. } => "commit_offsets",
+            Self::ListOffsets => "list_committed_offsets",
+            Self::Transaction { .. } => "txn",
         }
     }
 
@@ -228,6 +256,13 @@ impl Serialize for Request {
         map.serialize_entry("type", self.operation.kind())?;
         if self.operation == Operation::GenerateAfterRestart {
             map.serialize_entry("msg_id", &self.operation.message_id(0))?;
+        }
+        match self.operation {
+            Operation::Poll { offsets } | Operation::CommitOffsets { offsets } => {
+                map.serialize_entry("offsets", &offsets)?
+            }
+            Operation::Transaction { plan } => map.serialize_entry("txn", &plan.to_string())?,
+            _ => {}
         }
         for (name, value) in self.operation.arguments() {
             map.serialize_entry(name, &value)?;
@@ -270,6 +305,12 @@ pub(super) enum Answer {
     Malformed,
     /// No reply arrived in time.
     Timeout,
+    /// The offset of a sent message.
+    Offset(i64),
+    Records(Records),
+    /// The committed offsets.
+    Offsets(Offsets),
+    Accesses(Accesses),
 }
 
 /// The error codes which state that an operation did not happen. After any other, its outcome is unknown.

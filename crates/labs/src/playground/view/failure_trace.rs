@@ -3,17 +3,19 @@
 //! A program's messages have no known meaning, so each step is described by what happened in it, and none is
 //! claimed to be the cause.
 
+mod anomalies;
+
 use faultscope_core::NodeId;
 use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
-use faultscope_sim::{MonitorStatus, Observation, Property, Run};
+use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};
 use serde_json::Value;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
 use crate::playground::properties::monotonic::regression;
-use crate::playground::protocol::{Answer, Note, Operation, abbreviate, is_same_json};
+use crate::playground::protocol::{Answer, Note, Operation, abbreviate, is_same_json, message_id};
 use crate::playground::strings::{self, property};
 
 /// The maximum number of crashes listed.
@@ -34,17 +36,21 @@ pub(in crate::playground) fn trace_failure(
     let is_goal = [property::DELIVERED, property::CONVERGES].iter().any(|id| property.id == id.as_str());
     let is_violated = property.is_violated() && !is_goal;
     let obligation = match &property.status {
-        MonitorStatus::Triggered { evidence, .. } if is_goal => Some(evidence.clone()),
+        MonitorStatus::Triggered { evidence, .. } => Some(evidence.clone()),
         _ => property.obligation(),
     };
     let evidence = |name| obligation.as_ref()?.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
     let node = evidence("node").and_then(|node| node.parse().ok());
     let message = evidence("message").and_then(|message| message.parse().ok());
-    let is_monotonic = [property::MONOTONIC_MESSAGES, property::MONOTONIC_VALUE, property::MONOTONIC_TERM]
-        .iter()
-        .any(|id| property.id == id.as_str());
+    let is_any = |ids: &[PropertyId]| ids.iter().any(|id| property.id == id.as_str());
+    let is_monotonic =
+        is_any(&[property::MONOTONIC_MESSAGES, property::MONOTONIC_VALUE, property::MONOTONIC_TERM]);
     match (transcript.latest(&|exchange| exchange.end() == last), node.zip(message)) {
         _ if property.id == property::SAME_ENTRIES.as_str() => tracer.different_entries(),
+        _ if property.id == property::VALID_LOGS.as_str() => tracer.invalid_log(),
+        _ if property.id == property::ISOLATED.as_str() => tracer.isolation_anomaly(evidence("model")),
+        _ if is_any(&[property::POLLED, property::NO_LOST_WRITES]) => tracer.unpolled_message(node, message),
+        _ if is_any(&[property::VALID_COMMITS, property::COMMITS_KEPT]) => tracer.wrong_commits(node),
         (Some(exchange), _) if is_monotonic => tracer.regressed_reply(exchange),
         (Some(exchange), _) if is_violated => tracer.wrong_reply(exchange),
         _ if is_violated => {
@@ -81,7 +87,14 @@ impl Tracer<'_> {
             Some(Answer::Timeout) | None => exchange.request.server,
             Some(_) => exchange.responder,
         };
-        [server.to_string(), strings::operation(&exchange.request.operation, self.lang), answer]
+        let request = match exchange.request.operation {
+            Operation::Send { key } => {
+                let message = message_id(exchange.op).to_string();
+                strings::TRACE_SEND.fill(self.lang, &[("message", &message), ("key", &key.to_string())])
+            }
+            operation => strings::operation(&operation, self.lang),
+        };
+        [server.to_string(), request, answer]
     }
 
     /// Adds the step in which the server answered or, if the client got no answer, received the request.

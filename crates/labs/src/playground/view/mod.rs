@@ -102,6 +102,8 @@ impl LabView for ChallengeModel {
             Challenge::UniqueIds => "generate.n1",
             Challenge::Broadcast => "broadcast.n1",
             Challenge::Counter => "add.n1.1",
+            Challenge::Kafka => "send.n1.0",
+            Challenge::Transactions => "txn.n1.0",
             Challenge::LeaderElection => "leader.n1",
             Challenge::KeyValue => "write.n1.0.1",
         };
@@ -192,9 +194,26 @@ fn describe_answer(answer: &Answer, lang: Lang) -> String {
         Answer::Mismatch => strings::MISMATCH.get(lang).to_owned(),
         Answer::Leader { term, leader } => format!("{} (T{term})", leader_name(*leader)),
         Answer::Error(code) => strings::ERROR_CODE.fill(lang, &[("code", &code.to_string())]),
+        Answer::Offset(offset) => strings::OFFSET.fill(lang, &[("offset", &offset.to_string())]),
+        Answer::Records(logs) => describe_records(logs),
+        Answer::Offsets(offsets) => offsets.to_string(),
+        Answer::Accesses(accesses) => accesses.to_string(),
         Answer::Malformed => strings::MALFORMED.get(lang).to_owned(),
         Answer::Timeout => strings::TIMED_OUT.get(lang).to_owned(),
     }
+}
+
+/// Formats the `msgs` of a poll, without the middle of a long list.
+fn describe_records(logs: &[Vec<(i64, i64)>]) -> String {
+    let fields = logs.iter().enumerate().filter(|(_, log)| !log.is_empty()).map(|(key, log)| {
+        let mut pairs: Vec<_> = log.iter().map(|(offset, message)| format!("[{offset},{message}]")).collect();
+        if pairs.len() > 5 {
+            pairs.drain(3..pairs.len() - 2);
+            pairs[2] = "…".to_owned();
+        }
+        format!(r#""{key}":[{}]"#, pairs.join(","))
+    });
+    format!("{{{}}}", fields.collect::<Vec<_>>().join(","))
 }
 
 fn describe_message(message: &Message, verbose: bool) -> String {

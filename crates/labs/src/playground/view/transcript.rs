@@ -8,6 +8,8 @@ use faultscope_sim::{Property, Run, StepKind};
 use serde_json::Value;
 
 use crate::playground::Step;
+use crate::playground::properties::kafka::Logs;
+use crate::playground::properties::transactions::Transactions;
 use crate::playground::protocol::service::StaleRead;
 use crate::playground::protocol::{Answer, Message, Note, Request};
 
@@ -73,6 +75,8 @@ pub(super) struct Transcript {
     pub(super) ignored: Vec<(Moment, NodeId)>,
     /// The operation id and client of each event in the history that the property checks, if it checks one.
     pub(super) history: Vec<(u64, NodeId, HistoryEvent)>,
+    pub(super) logs: Logs,
+    pub(super) transactions: Transactions,
     pub(super) last: Moment,
 }
 
@@ -92,6 +96,8 @@ impl Transcript {
     fn record(&mut self, step: Step<'_>) {
         let at = (step.number, step.at_us);
         self.last = at;
+        self.logs.record(step);
+        self.transactions.record(step);
         let Some(node) = step.node else { return };
         if let (Some(&request), Some(op)) = (step.command(), step.op) {
             let exchange = Exchange {
@@ -110,6 +116,7 @@ impl Transcript {
         if let Some(reply) = step.reply()
             && let Some(exchange) = self.exchanges.iter_mut().rfind(|exchange| step.op == Some(exchange.op))
         {
+            exchange.request = reply.request;
             exchange.result = Some((at, reply.answer.clone()));
         }
         if step.kind == StepKind::Crash {

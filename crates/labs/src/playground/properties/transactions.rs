@@ -1,0 +1,126 @@
+//! The properties of the `txn-rw-register` challenge.
+
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_core::{NodeId, Reply as _};
+use faultscope_history::Outcome;
+use faultscope_history::workload::transactions::{Access, MAX_DEPENDENCIES, Model, Transaction, check};
+use faultscope_sim::{Evidence, IntoEvidence, Observation, Property};
+
+use super::{Goal, eventually, history_outcome, maelstrom};
+use crate::playground::protocol::transactions::{Accesses, Plan};
+use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
+use crate::playground::strings::{evidence, property};
+use crate::playground::{Step, World};
+
+pub(super) fn all(model: Model) -> Vec<Property> {
+    let mut properties = vec![
+        property::ISOLATED.always((Transactions::default(), model), isolated),
+        eventually(property::REPLICATED, ReplicationGoal::default()),
+    ];
+    // No stronger model can be totally available (Bailis et al. 2013).
+    if model <= Model::ReadCommitted {
+        properties.push(property::TOTAL_AVAILABILITY.always(false, maelstrom::totally_available));
+    }
+    properties
+}
+
+/// The transactions of a run, by operation id. Of equal read-only ones, only the first and the latest are kept, so the
+/// workload bounds their number.
+#[derive(Clone, Default, Hash)]
+pub(in crate::playground) struct Transactions(pub(in crate::playground) Vec<Transaction>);
+
+impl Transactions {
+    /// Records a step, and returns whether it completed a transaction.
+    pub(in crate::playground) fn record(&mut self, step: Step<'_>) -> bool {
+        let Some(id) = step.op else { return false };
+        if let Some(Request { operation: Operation::Transaction { plan }, .. }) = step.command() {
+            let (outcome, accesses) = (Outcome::Unknown, plan.request(message_id(id)));
+            self.0.push(Transaction { id, outcome, invoked: step.number, completed: 0, accesses });
+        }
+        let Some(reply) = step.reply() else { return false };
+        let Some(index) = self.0.iter().rposition(|it| it.id == id) else { return false };
+        let mut ended = self.0.remove(index);
+        (ended.outcome, ended.completed) = (history_outcome(reply.outcome()), step.number);
+        if let Answer::Accesses(accesses) = &reply.answer {
+            ended.accesses.clone_from(&accesses.0);
+        }
+        let mut is_first = true;
+        self.0.retain(|it| {
+            let is_equal = it.completed > 0 && it.outcome == ended.outcome && it.accesses == ended.accesses;
+            !is_equal || std::mem::take(&mut is_first)
+        });
+        self.0.push(ended);
+        true
+    }
+
+    /// Formats a transaction, without its reads unless it succeeded.
+    fn describe(&self, id: u64) -> Option<String> {
+        let Transaction { mut accesses, outcome, .. } = self.0.iter().find(|it| it.id == id)?.clone();
+        accesses.retain(|access| access.is_write || outcome == Outcome::Ok);
+        Some(format!("[{}]", Accesses(accesses)))
+    }
+}
+
+fn isolated((history, model): &mut (Transactions, Model), _: World<'_>, step: Step<'_>) -> Observation {
+    if !history.record(step) {
+        return Observation::NotApplicable;
+    }
+    match check(&history.0, *model) {
+        Ok(None) => Observation::Held,
+        Ok(Some(anomaly)) => {
+            let involved: Vec<_> =
+                anomaly.transactions.iter().filter_map(|&id| history.describe(id)).collect();
+            Observation::violated(evidence::Isolated {
+                anomaly: &anomaly.kind.name(),
+                model: &model.id(),
+                transactions: &involved.join(", "),
+            })
+        }
+        Err(_) => Observation::LimitExceeded(MAX_DEPENDENCIES as u32),
+    }
+}
+
+/// The goal that all servers return the same values, none of which an acknowledged transaction has overwritten.
+#[derive(Clone, Default, Hash)]
+struct ReplicationGoal {
+    /// The reads that would return an overwritten value.
+    outdated: VecSet<Access>,
+    reads: VecMap<NodeId, Accesses>,
+}
+
+impl Goal for ReplicationGoal {
+    fn forget(&mut self) {
+        self.reads.clear();
+    }
+
+    fn record(&mut self, step: Step<'_>) -> bool {
+        let Some(Reply { request, answer: Answer::Accesses(accesses), .. }) = step.reply() else {
+            return false;
+        };
+        if request.operation == (Operation::Transaction { plan: Plan::read_all() }) {
+            self.reads.insert(request.server, accesses.clone());
+        }
+        for (index, write) in accesses.0.iter().enumerate().filter(|(_, access)| access.is_write) {
+            let earlier = accesses.0[..index].iter().filter(|it| it.key == write.key).map(|it| it.value);
+            self.outdated.extend(earlier.chain([None]).map(|value| Access {
+                is_write: false,
+                value,
+                ..*write
+            }));
+        }
+        accesses.0.iter().any(|access| access.is_write)
+    }
+
+    fn obligation(&self, world: World<'_>) -> Option<Evidence> {
+        let is_current = |read: &&Accesses| !read.0.iter().any(|access| self.outdated.contains(access));
+        let first = self.reads.values().next().filter(is_current);
+        if first.is_some() && world.servers().all(|server| self.reads.get(&server.id) == first) {
+            // Without a single acknowledged write, nothing has been shown to work.
+            return self.outdated.is_empty().then(Evidence::default);
+        }
+        let describe =
+            |id| format!("{id}: {}", self.reads.get(&id).map_or_else(|| "?".to_owned(), Accesses::to_string));
+        let reads = world.servers().map(|server| describe(server.id)).collect::<Vec<_>>().join(", ");
+        Some(evidence::Replicated { reads: &reads }.into_evidence())
+    }
+}
