@@ -24,7 +24,8 @@ pub(super) fn draw(world: World<'_>, history: &Observations, diagram: &mut Diagr
     } else if diagram.is_wide() && !has_services {
         layout::circle(area, count, 76.0, CircleLabels::Beside(170.0))
     } else if count <= if diagram.is_short() { 3 } else { 5 } && (!has_services || area.height >= 190.0) {
-        layout::circle(area, count, 76.0, CircleLabels::Stacked(32.0))
+        let margin = if diagram.is_wide() { 32.0 } else { 0.0 };
+        layout::circle(area.inset(margin, 0.0), count, 76.0, CircleLabels::Stacked(32.0))
     } else {
         // A circle would leave no space for the labels.
         layout::grid(area, count, 1.3, 4.0).into_iter().map(stacked_slot).collect()
@@ -90,6 +91,10 @@ fn draw_label(node: Node<'_>, history: &Observations, diagram: &mut Diagram<'_>,
     let logged = history.logged.get(&node.id).filter(|_| is_shown && is_binary && title.is_empty());
     let line_count = u8::from(!title.is_empty() || logged.is_some()) + u8::from(observation.is_some());
     let mut lines = slot.label.centered(slot.label.width, f64::from(line_count) * LINE_HEIGHT);
+    // In a grid, a line halfway between two discs could belong to either.
+    if slot.anchor == Anchor::Middle && slot.label.y > slot.disc.y {
+        lines.y = slot.label.y;
+    }
     let mut widgets = diagram.widgets(node.id);
     if !title.is_empty() {
         widgets.text(

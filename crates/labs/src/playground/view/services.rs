@@ -20,7 +20,7 @@ pub(super) fn draw(world: World<'_>, diagram: &mut Diagram<'_>, area: &mut Rect)
     } else if diagram.is_wide() {
         let column = area.take_right((area.width / 4.0).min(210.0));
         area.take_right(if diagram.is_short() { 24.0 } else { 60.0 });
-        layout::lanes(column, count, 164.0, 6.0)
+        layout::lanes(column.inset(0.0, 2.0), count, 164.0, 6.0)
     } else {
         let row = area.take_top(if diagram.is_short() { 68.0 } else { 84.0 });
         area.take_top(if diagram.is_short() { 4.0 } else { 16.0 });

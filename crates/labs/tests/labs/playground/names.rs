@@ -55,7 +55,8 @@ fn every_output_uses_the_programs_ids() {
     let actions = "@1000do.c1.read.n3;@100000drop.n3-n4.1;@110000cut.n3;@120000pause.n4;@130000crash.n3";
     let session = &open("g-counter", Behavior::Echo, &format!("servers=3;{actions}"));
     let (last, window) = (session.len(), TimeWindow { from_us: 0, until_us: UNTIL_US });
-    let mut search = CauseSearch::new(session, "valid-replies").unwrap();
+    let failed = &open("g-counter", Behavior::Panic, &format!("servers=3;{actions}"));
+    let mut search = CauseSearch::new(failed, "no-errors").unwrap();
     let causes = search.run(u32::MAX).unwrap().causes.clone();
     for lang in Lang::ALL {
         let options = SpacetimeOptions { width: 1_100.0, lang, playhead_us: None, cone_step: None };
@@ -74,14 +75,14 @@ fn every_output_uses_the_programs_ids() {
                 log += &(session.describe_step(step, lang) + "\n");
             }
         });
-        let summary = export::summary(session, last).format(lang);
+        let summary = export::summary(failed, failed.len()).format(lang);
         let why: String = causes.iter().map(|cause| search.describe_cause(cause, lang)).collect();
         let chart = spacetime::chart(session, window, lang).unwrap();
         for text in [
             log,
             chart.interventions.iter().map(|it| it.label.clone() + "\n").collect(),
-            session.properties().iter().filter_map(|it| session.describe_violation(it, lang)).collect(),
-            summary.lines().filter(|line| line.contains("valid-replies")).collect(),
+            failed.describe_violation(&failed.properties()[0], lang).unwrap(),
+            summary.lines().filter(|line| line.contains("no-errors")).collect(),
             session.with_node_names(&format!("{} {why}", search.describe_violation(lang)), lang),
         ] {
             assert_eq!(ids(&text), [2], "{text}");
