@@ -31,6 +31,8 @@ use super::{Node, World, strings};
 
 /// The longest payload shown on a message, in characters.
 const MAX_PAYLOAD_CHARS: usize = 14;
+/// The most clients that have room for their captions.
+const MAX_CAPTIONED_CLIENTS: usize = 4;
 const LINE_HEIGHT: f64 = 16.0;
 
 impl LabView for ChallengeModel {
@@ -73,7 +75,11 @@ impl LabView for ChallengeModel {
             let is_crowded = world.servers().len() > servers::MAX_ON_CIRCLE
                 || (world.services().len() > 0 && !diagram.is_wide());
             let strip = area.take_bottom(if diagram.is_short() || is_crowded { 36.0 } else { 72.0 });
-            diagram.clients(strip, &clients);
+            if clients.len() <= MAX_CAPTIONED_CLIENTS {
+                diagram.clients(strip, &clients);
+            } else {
+                diagram.disc_grid(strip, &clients, None);
+            }
             area.take_bottom(if diagram.is_wide() && !diagram.is_short() { 20.0 } else { 0.0 });
         }
         services::draw(world, diagram, &mut area);

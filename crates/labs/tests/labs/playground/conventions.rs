@@ -60,7 +60,7 @@ fn violated(session: &Session, level: FaultLevel, seeds: u64) -> Option<&'static
 fn solutions_pass_under_maelstroms_conventions() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         for level in FaultLevel::ALL {
-            let seeds = by_tier(u64::from(level == Partitions), 1, 32);
+            let seeds = by_tier(u64::from(level == Partitions), u64::from(level >= Partitions), 32);
             assert_eq!(violated(&maelstrom(id, task(id).solution), level, seeds), None, "{id} at {level:?}");
         }
     }
