@@ -15,7 +15,9 @@ use yew::prelude::*;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::history_dialog::HistoryProps;
-use crate::lazy::{ImportSource, LazyPage, PageContext, PageProps, SharedRun, SharedRunError};
+use crate::lazy::{
+    BinaryProps, BinaryRequest, ImportSource, LazyPage, PageContext, PageProps, SharedRun, SharedRunError,
+};
 use crate::pages::home::HomeProps;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, host, panic_screen, route};
@@ -85,6 +87,9 @@ async fn open_initial(spec: String) -> Option<SharedRun> {
     if let Some(lab) = loader.unloaded_lab(&spec) {
         catalogue::load_lab(&lab).await.ok()?;
     }
+    if loader.needs_binary(&spec) {
+        return None;
+    }
     loader.open_incrementally(spec).await
 }
 
@@ -98,6 +103,7 @@ pub(crate) struct App {
     lesson_title: Option<String>,
     /// The history that is being checked in a dialog.
     history: Option<HistoryInput>,
+    binary: BinaryRequest,
     lang: Lang,
     theme: ThemeChoice,
     resolved_theme: Theme,
@@ -117,6 +123,7 @@ impl Component for App {
             failed_load: None,
             lesson_title: None,
             history: None,
+            binary: BinaryRequest::default(),
             lang: preferences::language(),
             theme,
             resolved_theme: preferences::resolve_theme(theme),
@@ -147,6 +154,7 @@ impl Component for App {
             Msg::ImportFailed(error) => self.open_error = Some(error),
             Msg::SystemThemeChanged => self.resolved_theme = preferences::resolve_theme(self.theme),
             Msg::Dismiss => {
+                self.binary = BinaryRequest::default();
                 (self.open_error, self.failed_load) = (None, None);
                 self.url_writer.reset();
             }
@@ -170,7 +178,7 @@ impl Component for App {
                 load_failure_card(*failure, lang, &retry, &dismiss)
             }
             (None, Some(error_card)) => error_card.card(lang, dismiss),
-            (None, None) => Html::default(),
+            (None, None) => self.binary_card(&on_intent, dismiss).unwrap_or_default(),
         };
         let dialog = self.history.clone().zip(lazy::history_renderer());
         let dialog = dialog.map(|(input, render)| {
@@ -178,8 +186,10 @@ impl Component for App {
         });
         let page = match &self.page {
             Page::Home => match lazy::home_renderer() {
-                // An embed whose run is invalid shows only the error.
-                Some(home) if !host::is_embedded() => home(HomeProps { lang, theme, on_intent, error_card }),
+                // An embed whose run is invalid shows only the error, and a link that needs a binary only its card.
+                Some(home) if !host::is_embedded() && self.binary.link.is_none() => {
+                    home(HomeProps { lang, theme, on_intent, error_card })
+                }
                 _ => error_card,
             },
             Page::Lazy(page, fragment) => {
@@ -220,10 +230,18 @@ impl Component for App {
 }
 
 impl App {
+    fn binary_card(&self, on_intent: &Callback<Intent>, dismiss: Callback<()>) -> Option<Html> {
+        let loader = lazy::runs().filter(|_| self.binary.link.is_some() || self.binary.file.is_some())?;
+        let run = if let Page::Lab(run) = &self.page { Some(run.clone()) } else { None };
+        let (request, on_intent) = (self.binary.clone(), on_intent.clone());
+        Some(loader.binary_card(BinaryProps { request, run, lang: self.lang, on_intent, dismiss }))
+    }
+
     /// Navigates to the current URL. An invalid URL shows an error and leaves the page unchanged.
     fn navigate(&mut self) {
         self.url_writer.reset();
         self.history = None;
+        self.binary = BinaryRequest::default();
         match route::current() {
             Route::Home => {
                 self.open_error = None;
@@ -246,13 +264,28 @@ impl App {
     /// Opens a run spec, showing an error card on failure.
     fn open(&mut self, spec: String) -> Option<SharedRun> {
         panic_screen::set_run_spec(&spec);
-        let opened = lazy::runs()?.open(spec);
+        let loader = lazy::runs()?;
+        if loader.needs_binary(&spec) {
+            self.url_writer.suspend();
+            (self.open_error, self.binary) = (None, BinaryRequest { link: Some(spec), file: None });
+            return None;
+        }
+        let opened = loader.open(spec);
         self.open_error = opened.as_ref().err().cloned();
         opened.ok()
     }
 
     fn handle_intent(&mut self, intent: Intent) {
         match intent {
+            // The link that waited for its binary already has a history entry.
+            Intent::Open(spec)
+                if self.binary.link.is_some() && route::current() == Route::Run(spec.clone()) =>
+            {
+                self.navigate()
+            }
+            Intent::OpenBinary(file) => {
+                (self.open_error, self.history, self.binary.file) = (None, None, Some(file))
+            }
             Intent::Open(spec) => {
                 if let Some(run) = self.open(spec) {
                     self.show_run(run);
@@ -282,6 +315,7 @@ impl App {
         }
         run.0.push_history();
         self.history = None;
+        self.binary = BinaryRequest::default();
         self.open_error = None;
         self.page = Page::Lab(run);
     }

@@ -1,5 +1,7 @@
 //! UI components that the pages are composed of.
 
+pub(crate) mod binary_card;
+pub(crate) mod binary_picker;
 pub(crate) mod diagram;
 pub(crate) mod direct_controls;
 pub(crate) mod error_card;

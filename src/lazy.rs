@@ -10,7 +10,7 @@ use std::cell::Cell;
 use std::pin::Pin;
 use std::rc::Rc;
 
-use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::intent::{ErasedValue, Intent, ThemeChoice};
 use faultscope_controller::worker::handlers;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
@@ -26,6 +26,7 @@ use crate::components::history_dialog::{HistoryDialog, HistoryProps};
 use crate::pages::assignments::AssignmentsPage;
 use crate::pages::home::{Home, HomeProps};
 use crate::pages::practice::PracticePage;
+use crate::platform::binary_store;
 use crate::platform::route::UrlWriter;
 
 /// A boxed future that need not be `Send`.
@@ -35,6 +36,10 @@ pub(crate) type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 pub(crate) trait RunLoader {
     /// Returns the id of the lab that a link needs, if it is not loaded yet.
     fn unloaded_lab(&self, link: &str) -> Option<String>;
+    /// Returns whether a link names a compiled program that is not loaded yet.
+    fn needs_binary(&self, link: &str) -> bool;
+    /// Renders the card that loads a compiled program.
+    fn binary_card(&self, props: BinaryProps) -> Html;
     /// Opens a link leniently, ignoring any parts that cannot be parsed.
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError>;
     /// Opens a link incrementally, yielding to the browser. Returns `None` if it is invalid.
@@ -49,6 +54,8 @@ pub(crate) trait RunLoader {
 pub(crate) trait LoadedRun {
     /// Returns the document title, including the open lesson's title if any.
     fn title(&self, lesson: Option<&str>, lang: Lang) -> String;
+    /// Returns the run spec, without a cursor.
+    fn spec(&self) -> String;
     /// Renders the run's lab page.
     fn page(&self, context: PageContext) -> Html;
     /// Restores the branches stored in the current history entry.
@@ -74,6 +81,27 @@ pub(crate) struct PageContext {
     pub(crate) on_show_run: Callback<SharedRun>,
     /// The rendered error card, if any.
     pub(crate) error_card: Html,
+}
+
+/// A compiled program to load. Nothing is requested while both fields are `None`.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct BinaryRequest {
+    /// The link that cannot open without the program.
+    pub(crate) link: Option<String>,
+    /// The `File` that the user has chosen or dropped.
+    pub(crate) file: Option<ErasedValue>,
+}
+
+/// Properties of the card that loads a compiled program.
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct BinaryProps {
+    pub(crate) request: BinaryRequest,
+    /// The displayed run, if any.
+    pub(crate) run: Option<SharedRun>,
+    pub(crate) lang: Lang,
+    /// Receives intents that affect the whole application.
+    pub(crate) on_intent: Callback<Intent>,
+    pub(crate) dismiss: Callback<()>,
 }
 
 /// A type-erased open run, compared by identity.
@@ -232,7 +260,7 @@ fn load_runs_chunk() -> Result<&'static dyn RunLoader, ChunkLoadError> {
 
 #[wasm_split(worker, fallible)]
 fn load_handlers_chunk() -> Result<RequestHandler, ChunkLoadError> {
-    Ok(|request| Box::pin(handlers::load_and_handle(request)))
+    Ok(|request| Box::pin(handlers::load_and_handle(request, binary_store::read)))
 }
 
 /// Returns the home page's renderer, if it has loaded.

@@ -1,5 +1,6 @@
 //! Wrappers around browser facilities: storage, history, files, focus and the hosting page.
 
+pub(crate) mod binary_store;
 pub(crate) mod embed;
 pub(crate) mod files;
 pub(crate) mod focus;

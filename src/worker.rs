@@ -55,15 +55,15 @@ thread_local! {
 pub(crate) fn expose_api() {
     let callback =
         Closure::<dyn FnMut(JsValue) -> Promise>::new(|request: JsValue| match JSON::stringify(&request) {
-            Ok(text) => dispatch(&text.as_string().unwrap_or_default()),
+            Ok(text) => dispatch(client().as_deref(), &text.as_string().unwrap_or_default()),
             Err(error) => Promise::reject(&error),
         });
     crate::components::diagram::test_api::expose("faultscope_request", callback.into_js_value());
 }
 
 /// Sends a request and returns a promise of the response.
-fn dispatch(text: &str) -> Promise {
-    match client() {
+fn dispatch(client: Option<&WorkerClient>, text: &str) -> Promise {
+    match client.filter(|_| !IS_UNAVAILABLE.get()) {
         Some(client) => client.send(text),
         None => Promise::new(&mut |resolve, _| handle_on_main_thread(text.to_owned(), resolve)),
     }
@@ -80,8 +80,44 @@ fn handle_on_main_thread(text: String, resolve: Function) {
 
 /// Sends a request and parses the JSON response. An error response becomes `Err`.
 pub(crate) async fn send_request(request: &Request) -> Result<Value, String> {
-    let text = serde_json::to_string(request).map_err(|error| error.to_string())?;
-    let response = JsFuture::from(dispatch(&text)).await.map_err(|failure| format!("{failure:?}"))?;
+    parse_response(post(client().as_deref(), request)).await
+}
+
+/// A worker for one job whose requests may take long. Dropping it stops the job at once, and fails its requests.
+pub(crate) struct JobWorker(Option<WorkerClient>);
+
+impl JobWorker {
+    pub(crate) fn spawn() -> Self {
+        Self(spawn_if_available())
+    }
+
+    /// Sends a request like [`send_request`].
+    pub(crate) fn send(&self, request: &Request) -> impl Future<Output = Result<Value, String>> + use<> {
+        parse_response(post(self.0.as_ref(), request))
+    }
+}
+
+impl Drop for JobWorker {
+    fn drop(&mut self) {
+        let Some(client) = &self.0 else { return };
+        client.worker.set_onmessage(None);
+        client.worker.set_onerror(None);
+        client.worker.terminate();
+        for (_, request) in client.pending.take() {
+            settle(&request.reject, &"the job was stopped".into());
+        }
+    }
+}
+
+fn post(client: Option<&WorkerClient>, request: &Request) -> Promise {
+    match serde_json::to_string(request) {
+        Ok(text) => dispatch(client, &text),
+        Err(error) => Promise::reject(&error.to_string().into()),
+    }
+}
+
+async fn parse_response(response: Promise) -> Result<Value, String> {
+    let response = JsFuture::from(response).await.map_err(|failure| format!("{failure:?}"))?;
     let response = response.as_string().unwrap_or_default();
     match response.strip_prefix("error ") {
         Some(reason) => Err(reason.to_owned()),
@@ -96,15 +132,19 @@ pub(crate) fn now_ms() -> f64 {
 
 /// Returns the client, spawning the worker on first use, or `None` if workers are unavailable.
 fn client() -> Option<Rc<WorkerClient>> {
-    if IS_UNAVAILABLE.get() {
-        return None;
-    }
     CLIENT.with_borrow_mut(|cached| {
         if cached.is_none() {
-            *cached = WorkerClient::spawn().map_err(|reason| mark_unavailable(&reason)).ok().map(Rc::new);
+            *cached = spawn_if_available().map(Rc::new);
         }
         cached.clone()
     })
+}
+
+fn spawn_if_available() -> Option<WorkerClient> {
+    if IS_UNAVAILABLE.get() {
+        return None;
+    }
+    WorkerClient::spawn().map_err(|reason| mark_unavailable(&reason)).ok()
 }
 
 fn mark_unavailable(reason: &JsValue) {

@@ -15,7 +15,7 @@
     const script = document.querySelector('link[rel=modulepreload]')?.href;
     instance.postMessage({ script, program });
     instance.addEventListener('message', async ({ data }) => {
-      if (data.needsInterpreter) instance.postMessage({ interpreter: await loadInterpreter().catch(() => null) });
+      if (data.call) instance.postMessage({ result: await faultscopeHost[data.call]?.(data.argument).catch(() => null) });
     });
     return instance;
   };

@@ -26,15 +26,14 @@ async function handleRequest(glue, text) {
   return `${performance.now() - startMs} ${response}`;
 }
 
-// The page supplies the JavaScript interpreter, which it has already compiled.
-let interpreter;
-globalThis.faultscopeHost = {
-  async loadInterpreter() {
-    interpreter = deferred();
-    postMessage({ needsInterpreter: true });
-    return await interpreter.promise ?? Promise.reject(new Error('the page failed to load the interpreter'));
-  },
+// The page supplies the JavaScript interpreter, which it has already compiled, and the user's binaries.
+let pendingCall;
+const callPage = (call) => async (argument) => {
+  pendingCall = deferred();
+  postMessage({ call, argument });
+  return await pendingCall.promise ?? Promise.reject(new Error(`${call} failed in the page`));
 };
+globalThis.faultscopeHost = { loadInterpreter: callPage('loadInterpreter'), readBinary: callPage('readBinary') };
 
 // Handle requests one at a time, even while one is waiting for a download.
 let queue = ready;
@@ -44,8 +43,8 @@ addEventListener('message', ({ data }) => {
     resolveReady(load(data));
     return;
   }
-  if ('interpreter' in data) {
-    interpreter.resolve(data.interpreter);
+  if ('result' in data) {
+    pendingCall.resolve(data.result);
     return;
   }
   queue = queue.catch(() => {}).then(async () => {

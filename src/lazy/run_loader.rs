@@ -5,7 +5,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::url::HistoryEntry;
-use faultscope_controller::view::import::{is_history, validate_spec};
+use faultscope_controller::view::import::{is_binary, is_history, missing_binary, validate_spec};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
@@ -19,10 +19,11 @@ use yew::prelude::*;
 
 use crate::components::error_card::{InvalidRun, LoadFailure, invalid_run_card};
 use crate::lazy::{
-    ImportFailure, ImportSource, LoadedRun, LocalBoxFuture, PageContext, RunError, RunLoader, SharedRun,
-    SharedRunError,
+    BinaryProps, ImportFailure, ImportSource, LoadedRun, LocalBoxFuture, PageContext, RunError, RunLoader,
+    SharedRun, SharedRunError,
 };
 use crate::pages::lab::LabPage;
+use crate::pages::lab::lazy_panels::{LazyPanel, LazyView};
 use crate::platform::route;
 use crate::platform::route::UrlWriter;
 use crate::strings;
@@ -38,6 +39,14 @@ pub(crate) struct Loader;
 impl RunLoader for Loader {
     fn unloaded_lab(&self, link: &str) -> Option<String> {
         catalogue::pending_lab(&import::resolve_link(link).ok()?.0)
+    }
+
+    fn needs_binary(&self, link: &str) -> bool {
+        missing_binary(link).is_some()
+    }
+
+    fn binary_card(&self, props: BinaryProps) -> Html {
+        html! { <LazyPanel view={LazyView::Binary(props)} /> }
     }
 
     fn open(&self, link: String) -> Result<SharedRun, SharedRunError> {
@@ -120,6 +129,10 @@ impl LoadedRun for SessionHandle {
         }
     }
 
+    fn spec(&self) -> String {
+        self.read().spec_without_cursor().to_string()
+    }
+
     fn page(&self, context: PageContext) -> Html {
         let PageContext { lang, theme, resolved_theme, url_writer, on_intent, on_show_run, error_card } =
             context;
@@ -140,8 +153,8 @@ impl LoadedRun for SessionHandle {
     }
 }
 
-/// Returns the intent that opens the run or history in a file or pasted text. A lesson file becomes a link that
-/// carries it.
+/// Returns the intent that opens the run, history or compiled program in a file or pasted text. A lesson file
+/// becomes a link that carries it.
 ///
 /// # Errors
 /// Returns an [`ImportError`] if the input contains none of these.
@@ -153,6 +166,9 @@ async fn read(source: ImportSource) -> Result<Intent, ImportError> {
     let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
     let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
     let bytes = Uint8Array::new(&buffer).to_vec();
+    if is_binary(&file.name(), &bytes) {
+        return Ok(Intent::OpenBinary(ErasedValue(Rc::new(file))));
+    }
     let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));
     if lesson.is_none() && is_history(&file.name(), &bytes) {
         return Ok(Intent::History(Some(HistoryInput::File(ErasedValue(Rc::new(file))))));

@@ -8,7 +8,7 @@ mod diagrams;
 mod effects;
 mod embedded;
 mod layout;
-mod lazy_panels;
+pub(crate) mod lazy_panels;
 pub(crate) mod listeners;
 
 use std::rc::Rc;

@@ -12,6 +12,7 @@ mod accessibility;
 mod assignments;
 mod axe;
 mod benchmarks;
+mod binaries;
 mod compare;
 mod controls;
 mod diagram;
@@ -100,6 +101,7 @@ fn main() -> std::process::ExitCode {
         phone::CHECKS,
         playback::CHECKS,
         playground::CHECKS,
+        binaries::CHECKS,
         practice::CHECKS,
         network_policy::CHECKS,
         responsive::CHECKS,

@@ -142,6 +142,7 @@ fn other_labs_load_neither_interpreter_nor_editor() {
     page.eval(&format!("location.hash = '{LAB}'"));
     wait_for_editor(&mut page);
     assert!(page.requests().iter().filter(is_extra).count() >= 3);
+    assert_eq!(page.requests().iter().find(|url| url.contains("binary")), None);
     page.finish();
 }
 

@@ -33,14 +33,18 @@ const LOADER_MODULE: &str = "./__wasm_split.js";
 /// Start of the chunk manifest that is prepended to the loader script.
 const MANIFEST_PREFIX: &str = "const CHUNKS = { ";
 
+/// The chunk that loads and runs a user's compiled program.
+pub(crate) const BINARY_CHUNK: &str = "binary";
+
 /// The UI chunks. Every other chunk is a lab.
-const UI_CHUNKS: [&str; 12] = [
+const UI_CHUNKS: [&str; 13] = [
     "home",
     "previews",
     "runs",
     "panels",
     "sheets",
     "editor",
+    BINARY_CHUNK,
     "history",
     "worker",
     "embed",
@@ -53,7 +57,7 @@ const PRELOADED_CHUNKS: [&str; 4] = ["home", "runs", "panels", "embed"];
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture, and a file shared with other chunks would mostly hold code that it does not use.
-const SELF_CONTAINED_CHUNKS: [&str; 3] = ["home", "previews", "embed"];
+const SELF_CONTAINED_CHUNKS: [&str; 4] = ["home", "previews", "embed", BINARY_CHUNK];
 
 /// UI chunks that generate questions. What both need is in one file that no other chunk loads, and like the labs they
 /// have their own copy of other shared code.
@@ -267,6 +271,7 @@ mod tests {
         assert_eq!(bundles("a panels sheets", false), "a panels panels");
         assert_eq!(bundles("a b panels", true), "state state state");
         assert_eq!(bundles("a", true), "a");
+        assert_eq!(bundles("binary worker", false), "binary worker");
     }
 
     #[test]

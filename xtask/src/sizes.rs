@@ -20,10 +20,11 @@ use crate::{brotli, chunks, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
-const TRANSFER_BUDGETS: [(&str, &[&str], usize); 3] = [
+const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
     ("home", &["home"], 200_000),
     ("lab, first render", &["runs", "LAB"], 610_000),
     ("lab with panels", &["runs", "panels", "LAB"], 750_000),
+    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 1_000_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.

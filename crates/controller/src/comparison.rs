@@ -110,8 +110,8 @@ impl ComparisonRun {
         let last_shared_step = self.last_shared_step;
         self.is_behind = self.handle.write(|comparison| {
             let target_us = main.end_us().max(main.now_us());
-            let budget =
-                MAX_STEPS_PER_FRAME.saturating_sub(comparison.play_ahead(target_us, MAX_STEPS_PER_FRAME));
+            let max_steps = comparison.step_budget(MAX_STEPS_PER_FRAME);
+            let budget = max_steps.saturating_sub(comparison.play_ahead(target_us, max_steps));
             comparison.follow(main, last_shared_step, budget);
             comparison.now_us() != main.now_us()
         });

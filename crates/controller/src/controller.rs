@@ -21,7 +21,7 @@ use std::cell::Ref;
 use embed::Clip;
 use faultscope_core::NodeId;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::playback::{Playback, PlaybackTarget};
+use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
@@ -152,8 +152,11 @@ impl Controller {
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
         self.open_comparison();
-        self.player.playback.set_target(PlaybackTarget::LinkCursor);
-        self.advance_playback(0);
+        // Dropping a binary acts like *Run*.
+        let is_binary = self.run.read().settings().binary_digest().is_some();
+        self.start_loading(
+            is_binary && !self.environment.is_embedded && self.lesson.state == LessonState::About,
+        );
         self.start_opening();
         if std::mem::take(&mut self.resumes_playback) {
             self.play();
@@ -184,6 +187,7 @@ impl Controller {
             Input::LessonLoaded(id, text) => self.on_lesson_loaded(id, text),
             Input::ScriptApiFailed(message) => self.lesson.state = LessonState::Failed(message),
         }
+        self.cancel_interrupted_loading();
         self.publish(&before, cause);
     }
 

@@ -108,6 +108,8 @@ pub enum Intent {
     Seed(u64),
     /// Opens a run spec.
     Open(String),
+    /// Loads and runs a compiled program, given as the browser's `File`.
+    OpenBinary(ErasedValue),
     /// Opens the dialog that checks a history, or closes it.
     History(Option<HistoryInput>),
     /// Restarts with the same settings and seed but no actions.

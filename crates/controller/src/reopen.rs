@@ -21,8 +21,10 @@ fn base_spec(session: &Session) -> RunSpec {
 /// Reopens the run with another variant of the same lab.
 pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedRun, OpenError> {
     let mut spec = RunSpec { variant: variant.to_owned(), ..base_spec(session) };
-    // A program solves only its own task.
-    spec.settings.retain(|(key, _)| key != code_setting::KEY);
+    // Each task has its own JavaScript program, but only the user knows which tasks a binary solves.
+    if session.settings().binary_digest().is_none() {
+        spec.settings.retain(|(key, _)| key != code_setting::KEY);
+    }
     open_lenient(spec, None)
 }
 

@@ -1,29 +1,35 @@
 //! The editor of a coding task, with its statement, the *Run* and *Find a bug* buttons, and the current handler.
 
-mod bug_search;
+mod binary;
+mod check;
+mod current_step;
 mod draft;
 mod failure_steps;
+mod task;
 
-use self::bug_search::BugSearch;
+use self::check::{Check, Progress};
 use self::draft::Draft;
 pub(crate) use self::draft::set_draft_owner;
-use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::bug_search::BugSearch;
+use faultscope_controller::view::efficiency::EfficiencyCheck;
 use faultscope_controller::view::icon::Icon;
+use faultscope_framework::analysis::fault_level::CheckPlan;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, describe_action_with_node};
+use faultscope_framework::lab::i18n::{LocalizedText, describe_action_with_node};
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use serde_json::Value;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, HtmlSelectElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::{strings, worker};
+use crate::strings;
 
 #[wasm_bindgen]
 extern "C" {
@@ -43,24 +49,6 @@ extern "C" {
 /// The maximum number of actions listed. A shrunk run rarely has more.
 const MAX_LISTED_ACTIONS: usize = 8;
 
-/// The node API: each signature and its description.
-const API: [(&str, LocalizedText); 14] = [
-    ("export function init(node)", strings::API_INIT),
-    ("export function onMessage(node, msg)", strings::API_ON_MESSAGE),
-    ("export function onTimer(node, name)", strings::API_ON_TIMER),
-    ("node.id, node.nodeIds", strings::API_IDS),
-    ("node.state", strings::API_STATE),
-    ("node.send(dest, body)", strings::API_SEND),
-    ("node.reply(msg, body)", strings::API_REPLY),
-    ("node.setTimer(name, ms), node.clearTimer(name)", strings::API_TIMERS),
-    ("node.persist(value)", strings::API_PERSIST),
-    ("node.stored", strings::API_STORED),
-    ("node.applied(index, value)", strings::API_APPLIED),
-    ("node.now(), node.random()", strings::API_CLOCK),
-    ("node.log(text)", strings::API_LOG),
-    ("node.show({label, color})", strings::API_SHOW),
-];
-
 /// A message to the panel.
 pub(crate) enum Msg {
     Edited(String),
@@ -68,9 +56,13 @@ pub(crate) enum Msg {
     Replace(String),
     Run,
     ShowSolution,
-    /// Starts or stops the search for a bug.
+    /// Returns from a binary to the user's JavaScript program.
+    LeaveBinary,
+    /// Stops the running check, or else starts the search for a bug.
     ToggleSearch,
-    /// The sequence number of a search, and the worker's response to one of its requests.
+    /// Starts measuring the program's efficiency.
+    Measure,
+    /// The sequence number of a check, and the worker's response to one of its requests.
     Checked(u32, Result<Value, String>),
 }
 
@@ -79,9 +71,9 @@ pub(crate) struct CodePanel {
     parent: NodeRef,
     editor: Option<Editor>,
     on_input: Closure<dyn Fn(Option<String>)>,
-    /// The latest search, and the variant and text that it checks.
-    search: Option<(BugSearch, &'static str, String)>,
-    search_number: u32,
+    /// The latest check, and the variant and text that it checks.
+    check: Option<(Check, &'static str, String)>,
+    check_number: u32,
     is_too_large: bool,
 }
 
@@ -89,7 +81,9 @@ pub(crate) struct CodePanel {
 struct EditorContents {
     task: &'static CodingTask,
     draft: Draft,
+    /// The program's source, or the digest of a binary.
     text: String,
+    is_binary: bool,
     /// The value of the run's code setting, if the program is read-only: the reference solution or someone
     /// else's.
     read_only_code: Option<&'static str>,
@@ -101,12 +95,23 @@ impl EditorContents {
     fn new(session: &Session) -> Option<Self> {
         let (task, draft) = (session.variant().coding_task()?, Draft(session.variant().info().id));
         let SettingValue::Code(value) = session.settings().get(code_setting::KEY)? else { return None };
+        if let Some(text) = code_setting::binary_digest(value).map(str::to_owned) {
+            return Some(Self {
+                task,
+                draft,
+                text,
+                is_binary: true,
+                read_only_code: Some(value),
+                is_running: true,
+            });
+        }
         let (running, own) = (task.source(session.settings()), draft.source());
         let is_own = draft::is_own(value) || own.as_deref() == Some(&running);
         let text = own.filter(|_| is_own).unwrap_or_else(|| running.to_string());
         Some(Self {
             task,
             draft,
+            is_binary: false,
             read_only_code: (!is_own).then_some(value),
             is_running: text == running,
             text,
@@ -116,7 +121,7 @@ impl EditorContents {
 
 /// Returns the program that the editor shows for a run, if it has one, and records it as the user's own.
 pub(crate) fn claim_editor_text(session: &Session) -> Option<String> {
-    let text = EditorContents::new(session)?.text;
+    let text = EditorContents::new(session).filter(|contents| !contents.is_binary)?.text;
     code_setting::encode(&text).inspect(|value| draft::record_run(value));
     Some(text)
 }
@@ -133,14 +138,14 @@ impl Component for CodePanel {
             parent: NodeRef::default(),
             editor: None,
             on_input,
-            search: None,
-            search_number: 0,
+            check: None,
+            check_number: 0,
             is_too_large: false,
         }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let PanelProps { handle, lang, on_intent, .. } = ctx.props();
+        let PanelProps { handle, on_intent, .. } = ctx.props();
         let Some(contents) = EditorContents::new(&handle.read()) else { return false };
         let mut spec = handle.read().spec_without_cursor();
         let show = |spec: &RunSpec| on_intent.emit(Intent::ShowRun(spec.to_string()));
@@ -162,34 +167,45 @@ impl Component for CodePanel {
                 code_setting::set(&mut spec, code_setting::SOLUTION.to_owned());
                 show(&spec);
             }
-            Msg::ToggleSearch => {
-                self.search_number += 1;
-                let is_shown = self.shown_search(&contents).is_some_and(BugSearch::is_running);
-                if let Some((search, ..)) = self.search.as_mut().filter(|_| is_shown) {
-                    search.stop();
-                } else if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text)
-                {
-                    let run = RunSpec { actions: Vec::new(), manual: false, ..spec }.to_string();
-                    self.search = Some((BugSearch::new(run), contents.draft.0, contents.text));
-                    self.continue_search(ctx);
-                }
+            Msg::LeaveBinary => {
+                let own = contents.draft.source().and_then(|text| code_setting::encode(&text));
+                let own = own.inspect(|value| draft::record_run(value));
+                on_intent.emit(Intent::Setting(
+                    code_setting::KEY,
+                    own.unwrap_or_else(|| code_setting::STARTER.to_owned()),
+                ));
             }
-            Msg::Checked(number, _) if number != self.search_number => return false,
-            // The result would be about a program that is no longer shown.
-            Msg::Checked(..) if self.shown_search(&contents).is_none() => self.search = None,
+            Msg::ToggleSearch if self.shown_check(&contents).is_some_and(Check::is_running) => {
+                self.check.iter_mut().for_each(|(check, ..)| check.stop());
+            }
+            Msg::ToggleSearch => {
+                let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
+                self.start_check(ctx, contents, &|run| Progress::Bugs(BugSearch::new(run, plan)));
+            }
+            Msg::Measure => {
+                self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)))
+            }
+            Msg::Checked(number, _)
+                if number != self.check_number
+                    || !self.shown_check(&contents).is_some_and(Check::is_running) =>
+            {
+                return false;
+            }
             Msg::Checked(_, response) => {
-                if let Some(run) =
-                    self.search.as_mut().and_then(|(search, ..)| search.record(response, *lang))
-                {
-                    on_intent.emit(Intent::ShowRun(run));
-                } else if !contents.is_running
-                    && self.search.as_ref().is_some_and(|(search, ..)| !search.is_running())
+                if let Some((check, ..)) = &mut self.check {
+                    check.record(response);
+                }
+                self.continue_check(ctx);
+                let finished = self.shown_check(&contents).filter(|check| !check.is_running());
+                if let Some(failure) = finished.and_then(Check::failure) {
+                    show(&failure.run);
+                } else if finished.is_some()
+                    && !contents.is_running
                     && self.set_own_program(&mut spec, &contents.text)
                 {
                     // Replace the failure of the previous program with a run of this one, under the same faults.
                     show(&spec);
                 }
-                self.continue_search(ctx);
             }
         }
         true
@@ -199,23 +215,23 @@ impl Component for CodePanel {
         let PanelProps { handle, lang, on_intent, .. } = ctx.props();
         let (session, lang) = (handle.read(), *lang);
         let Some(contents) = EditorContents::new(&session) else { return Html::default() };
-        let search = self.shown_search(&contents);
-        let search_label = if search.is_some_and(BugSearch::is_running) {
-            strings::CODE_STOP
-        } else {
-            strings::CODE_FIND_BUG
-        };
+        let check = self.shown_check(&contents);
+        let search_label =
+            if check.is_some_and(Check::is_running) { strings::CODE_STOP } else { strings::CODE_FIND_BUG };
         let action_count = session.run().actions().len().to_string();
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
         html! {
-            <section class="code-panel" aria-label={strings::CODE_EDITOR.get(lang)}>
-                { task_view(&session, contents.task, ctx.props()) }
+            <section class={classes!("code-panel", contents.is_binary.then_some("has-binary"))} aria-label={strings::CODE_EDITOR.get(lang)}>
+                { task::view(&session, contents.task, ctx.props()) }
                 <div class="code-source">{ source_bar(ctx, &contents) }</div>
                 <div class="code-editor" ref={self.parent.clone()} />
                 <div class="code-actions">
                     <button type="button" class="btn primary code-run" onclick={ctx.link().callback(|_| Msg::Run)}
                         aria-keyshortcuts="Control+Enter" title="Ctrl+Enter">{ icon(Icon::Play) }{ strings::CODE_RUN.get(lang) }</button>
                     <button type="button" class="btn code-find" onclick={ctx.link().callback(|_| Msg::ToggleSearch)}>{ search_label.get(lang) }</button>
+                    if contents.task.efficiency.is_some() {
+                        <button type="button" class="btn code-measure" onclick={ctx.link().callback(|_| Msg::Measure)}>{ strings::CODE_MEASURE.get(lang) }</button>
+                    }
                     if !session.run().actions().is_empty() {
                         <button type="button" class="text-btn" onclick={clear}>{ strings::CODE_CLEAR_ACTIONS.fill(lang, &[("count", &action_count)]) }</button>
                     }
@@ -224,10 +240,10 @@ impl Component for CodePanel {
                     <p class="found" role="alert">{ strings::CODE_TOO_LARGE.fill(lang, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())]) }</p>
                 }
                 // Children are matched by position, so their number must not change, or the editor would move.
-                { search.map(|search| search.view(lang)).unwrap_or_default() }
-                { search.and_then(BugSearch::failure).map(|failure| failure_steps::view(failure, &session, ctx.props())).unwrap_or_default() }
+                { check.map(|check| check.view(lang)).unwrap_or_default() }
+                { check.and_then(Check::failure).map(|failure| failure_steps::view(failure, &session, ctx.props())).unwrap_or_default() }
                 { action_list(&session, ctx.props()) }
-                { call_view(current_call(&session, contents.task), session.step(), lang) }
+                { current_step::view(&session, lang) }
             </section>
         }
     }
@@ -238,7 +254,14 @@ impl Component for CodePanel {
         else {
             return;
         };
-        let call = current_call(&session, contents.task).filter(|_| contents.is_running);
+        if self.shown_check(&contents).is_none() {
+            // The result would be about a program that is no longer shown.
+            self.check.take_if(|(check, ..)| check.is_running());
+        }
+        if contents.is_binary {
+            return;
+        }
+        let call = current_step::call(&session, ctx.props().lang).filter(|_| contents.is_running);
         let is_error = call.as_ref().is_some_and(|call| call.error.is_some());
         let line = call.and_then(|HandlerCall { handler, error, .. }| {
             let declares = |(_, line): &(u32, &str)| line.contains("export") && line.contains(handler);
@@ -261,82 +284,41 @@ impl CodePanel {
         value.map(|value| code_setting::set(spec, value)).is_some()
     }
 
-    /// Returns the latest search if it is about the program in the editor.
-    fn shown_search(&self, contents: &EditorContents) -> Option<&BugSearch> {
-        let (search, variant, text) = self.search.as_ref()?;
-        (*variant == contents.draft.0 && *text == contents.text).then_some(search)
+    /// Returns the latest check if it is about the program in the editor.
+    fn shown_check(&self, contents: &EditorContents) -> Option<&Check> {
+        let (check, variant, text) = self.check.as_ref()?;
+        (*variant == contents.draft.0 && *text == contents.text).then_some(check)
     }
 
-    fn continue_search(&self, ctx: &Context<Self>) {
-        let (number, lang) = (self.search_number, ctx.props().lang);
-        if let Some(request) = self.search.as_ref().and_then(|(search, ..)| search.next_request(lang)) {
-            ctx.link().send_future(async move { Msg::Checked(number, worker::send_request(&request).await) });
+    /// Starts a check of the program in the editor, given the function that creates it from a run spec.
+    fn start_check(
+        &mut self,
+        ctx: &Context<Self>,
+        contents: EditorContents,
+        new: &dyn Fn(String) -> Progress,
+    ) {
+        let mut spec =
+            RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
+        if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text) {
+            self.check_number += 1;
+            self.check = Some((Check::start(new(spec.to_string())), contents.draft.0, contents.text));
+            self.continue_check(ctx);
         }
     }
-}
 
-fn current_call(session: &Session, task: &CodingTask) -> Option<HandlerCall> {
-    let mut call = None;
-    session
-        .run()
-        .replay(session.step(), session.step(), |state, step| call = (task.handler_call)(&state.world, step));
-    call
-}
-
-/// Renders text in which backticks enclose code.
-fn with_code(text: &'static str) -> Html {
-    let part = |(index, part): (usize, &'static str)| {
-        if index % 2 == 0 {
-            part.into()
-        } else {
-            html! { <code>{ part }</code> }
+    fn continue_check(&mut self, ctx: &Context<Self>) {
+        let (number, lang) = (self.check_number, ctx.props().lang);
+        if let Some(response) = self.check.as_mut().and_then(|(check, ..)| check.send_next(lang)) {
+            ctx.link().send_future(async move { Msg::Checked(number, response.await) });
         }
-    };
-    text.split('`').enumerate().map(part).collect()
-}
-
-/// Renders the choice of task, its statement and the API reference.
-fn task_view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
-    let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
-    let on_intent = props.on_intent.clone();
-    let onchange = Callback::from(move |event: Event| {
-        let select = event.target_dyn_into::<HtmlSelectElement>();
-        if let Some(variant) = select.and_then(|select| lab.variant(&select.value())) {
-            on_intent.emit(Intent::Variant(variant.info().id));
-        }
-    });
-    let options = (1..).zip(lab.variants).map(|(number, variant): (u32, _)| {
-        let info = variant.info();
-        html! { <option value={info.id} selected={info.id == current}>{ format!("{number}. {}", info.title.get(lang)) }</option> }
-    });
-    let lessons = lab.lessons.iter().map(|lesson| {
-        let onclick = props.on_intent.reform(|_: MouseEvent| Intent::Lesson(LessonIntent::Open(lesson.id)));
-        html! { <button type="button" class="text-btn" {onclick} title={lesson.title.get(lang)}>{ strings::CODE_LESSON.get(lang) }</button> }
-    });
-    let api = API.iter().map(|(signature, text)| html! { <><dt><code>{ *signature }</code></dt><dd>{ with_code(text.get(lang)) }</dd></> });
-    html! {
-        <div class="code-task">
-            <div class="code-actions">
-                <select key={current} class="field" {onchange} aria-label={strings::CODE_CHALLENGE.get(lang)}>{ for options }</select>
-                <>{ for lessons }</>
-            </div>
-            <details open=true>
-                <summary>{ strings::CODE_TASK.get(lang) }</summary>
-                <p>{ with_code(task.statement.get(lang)) }</p>
-                <pre>{ task.messages }</pre>
-            </details>
-            <details class="code-api">
-                <summary>{ "API" }</summary>
-                <dl>{ for api }</dl>
-                <p>{ with_code(strings::API_NOTES.get(lang)) }</p>
-                <p>{ lab.scope.map(|scope| scope.omitted.get(lang)) }</p>
-            </details>
-        </div>
     }
 }
 
 /// Renders a label with the origin of the program in the editor, and the buttons that switch to another.
 fn source_bar(ctx: &Context<CodePanel>, contents: &EditorContents) -> Html {
+    if contents.is_binary {
+        return binary::summary(&contents.text, ctx.props(), ctx.link().callback(|_| Msg::LeaveBinary));
+    }
     let (lang, task) = (ctx.props().lang, contents.task);
     let replace = |class: &'static str, label: LocalizedText, text: String| {
         let onclick = ctx.link().callback(move |_| Msg::Replace(text.clone()));
@@ -372,30 +354,9 @@ fn action_list(session: &Session, props: &PanelProps) -> Html {
     let items = session.run().actions().iter().take(MAX_LISTED_ACTIONS).map(|scheduled| {
         let at_us = scheduled.time.at_us;
         let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::SeekTime(at_us));
-        let label =
-            format!("{} {}", format_seconds(at_us), describe_action_with_node(&scheduled.action, props.lang));
+        let action = describe_action_with_node(&scheduled.action, props.lang);
+        let label = format!("{} {}", format_seconds(at_us), session.with_node_names(&action, props.lang));
         html! { <button type="button" class="text-btn" {onclick}>{ label }</button> }
     });
     html! { <div class="code-actions code-faults">{ for items }</div> }
-}
-
-/// Renders the handler that ran at the cursor, with its log and error.
-fn call_view(call: Option<HandlerCall>, step: u64, lang: Lang) -> Html {
-    let step = step.to_string();
-    let content = call.map(|HandlerCall { node, handler, argument, log, error }| {
-        let error = error.map(|(message, line)| match line {
-            Some(line) => strings::CODE_ERROR_AT.fill(lang, &[("line", &line.to_string()), ("message", &message)]),
-            None => message,
-        });
-        let title = if error.is_some() { strings::CODE_STOPPED } else { strings::CODE_RAN };
-        html! {
-            <>
-                <p><b>{ title.fill(lang, &[("step", &step), ("node", &node.to_string()), ("handler", handler)]) }</b>{ " " }<code>{ argument }</code></p>
-                { error.map(|error| html! { <p class="found">{ error }</p> }) }
-                { for log.into_iter().map(|line| html! { <samp>{ line }</samp> }) }
-            </>
-        }
-    });
-    let idle = || html! { <p class="muted">{ strings::CODE_NO_HANDLER.fill(lang, &[("step", &step)]) }</p> };
-    html! { <div class="code-call" tabindex="0" role="group" aria-label={strings::CODE_HANDLER.get(lang)}>{ content.unwrap_or_else(idle) }</div> }
 }

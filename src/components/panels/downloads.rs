@@ -43,6 +43,9 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     html! {
         <section class="downloads" aria-labelledby="downloads">
             <h3 class="label" id="downloads">{ strings::EXPORT.get(lang) }</h3>
+            if props.handle.read().settings().binary_digest().is_some() {
+                <p class="note">{ strings::EXPORT_BINARY_NOTE.get(lang) }</p>
+            }
             <div class="setting">
                 <span class="name">{ strings::SPAN.get(lang) }</span>
                 <div class="control">

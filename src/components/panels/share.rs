@@ -37,9 +37,10 @@ pub(crate) fn ShareSheet(LessonProps { panel: props, lesson_state, .. }: &Lesson
     let name = session.lab().title.get(lang);
     let title = warning.as_ref().map_or_else(|| name.to_owned(), |warning| format!("{name}; {warning}"));
     let frame = iframe_snippet(&base_url, &run, &options, &title);
+    let note = session.settings().binary_digest().map_or(strings::SHARE_NOTE, |_| strings::SHARE_BINARY_NOTE);
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ strings::SHARE_NOTE.get(lang) }</p>
+            <p class="note">{ note.get(lang) }</p>
             if let Some(warning) = warning { <p class="assumption-warning">{ warning }</p> }
             <CopyField id="share-link" title={strings::LINK} help={strings::LINK_HELP} text={link} {lang} />
             <CopyField id="share-text" title={strings::RUN_SPEC} help={strings::RUN_SPEC_HELP} {text} {lang} />

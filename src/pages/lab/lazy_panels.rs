@@ -12,6 +12,7 @@ use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
 
+use crate::components::binary_card::BinaryCard;
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
@@ -23,11 +24,12 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
+use crate::lazy::BinaryProps;
 use crate::platform::host;
 
 /// A lazily loaded view, with its properties.
 #[derive(Clone, PartialEq)]
-pub(super) enum LazyView {
+pub(crate) enum LazyView {
     /// The lesson, or the lab's introduction.
     Lesson(LessonProps),
     /// All side panels of the wide layout.
@@ -46,6 +48,8 @@ pub(super) enum LazyView {
     Recorder(PanelProps),
     /// The editor of a coding task.
     Editor(PanelProps),
+    /// The card that loads a compiled program, on any page.
+    Binary(BinaryProps),
     /// The share sheet.
     Share(LessonProps),
     /// Any other overlay.
@@ -81,6 +85,7 @@ fn load_sheets_chunk() -> Result<Renderer, ChunkLoadError> {
 fn load_editor_chunk() -> Result<Renderer, ChunkLoadError> {
     Ok(|view| match view {
         LazyView::Editor(panel) => html! { <CodePanel ..panel /> },
+        LazyView::Binary(props) => html! { <BinaryCard ..props /> },
         _ => Html::default(),
     })
 }
@@ -89,7 +94,7 @@ impl LazyView {
     fn chunk(&self) -> Chunk {
         match self {
             Self::Sheet(..) | Self::Share(_) | Self::Recorder(_) => Chunk::Sheets,
-            Self::Editor(_) => Chunk::Editor,
+            Self::Editor(_) | Self::Binary(_) => Chunk::Editor,
             _ => Chunk::Panels,
         }
     }
@@ -106,6 +111,7 @@ impl LazyView {
             | Self::Popover(panel, _)
             | Self::Costs(_, _, panel)
             | Self::Sheet(_, panel) => (panel.lang, &panel.on_intent),
+            Self::Binary(props) => (props.lang, &props.on_intent),
             Self::SpaceTime(props) => (props.lang, &props.on_intent),
         }
     }
@@ -131,13 +137,13 @@ async fn load_renderer(chunk: Chunk) -> Result<(), ChunkLoadError> {
 
 /// Properties of [`LazyPanel`].
 #[derive(Clone, PartialEq, Properties)]
-pub(super) struct LazyPanelProps {
+pub(crate) struct LazyPanelProps {
     pub view: LazyView,
 }
 
 /// Renders a view once its chunk has loaded, or an error card with a retry button if loading fails.
 #[component]
-pub(super) fn LazyPanel(props: &LazyPanelProps) -> Html {
+pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
     let view = &props.view;
     let load_error = use_state(|| None::<LoadFailure>);
     let refresh = use_force_update();
@@ -219,6 +225,7 @@ fn render_panel(view: LazyView) -> Html {
         | LazyView::Sheet(..)
         | LazyView::Share(_)
         | LazyView::Editor(_)
+        | LazyView::Binary(_)
         | LazyView::Recorder(_) => Html::default(),
     }
 }

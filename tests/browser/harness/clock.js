@@ -87,13 +87,18 @@
       }
     }
 
-    const { postMessage } = Worker.prototype;
+    const { postMessage, terminate } = Worker.prototype;
     const onWorkerMessage = ({ target }) => busyWorkers.delete(target);
     Worker.prototype.postMessage = function (...args) {
       postMessage.apply(this, args);
       // The page posts to a new worker before it listens, so this runs before a listener posts the next request.
       this.addEventListener('message', onWorkerMessage);
-      busyWorkers.add(this);
+      if (!this.isTerminated) busyWorkers.add(this);
+    };
+    Worker.prototype.terminate = function () {
+      terminate.call(this);
+      this.isTerminated = true;
+      busyWorkers.delete(this);
     };
   };
 

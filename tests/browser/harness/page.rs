@@ -440,7 +440,8 @@ impl Page {
         if !self.tab.has_app {
             self.eval("try { sessionStorage.clear() } catch { /* This document has no storage. */ }");
             self.navigate_to_blank();
-            let params = json!({ "origin": self.console.origin(), "storageTypes": "local_storage" });
+            let params =
+                json!({ "origin": self.console.origin(), "storageTypes": "local_storage,indexeddb" });
             self.send("Storage.clearDataForOrigin", params);
         }
         if self.tab.view.is_some_and(|view| !view.touch) {

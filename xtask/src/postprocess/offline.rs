@@ -9,6 +9,7 @@ use fs_err as fs;
 use sha2::{Digest, Sha256};
 
 use super::{minify_js, playground};
+use crate::chunks::{BINARY_CHUNK, CHUNK_DIR};
 use crate::workspace;
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
@@ -30,7 +31,7 @@ pub(crate) fn write_manifest(site: &Path, url_for: impl Fn(&str, &[u8]) -> Strin
             version.update(name.as_bytes());
             version.update(Sha256::digest(&content));
             let digest = encode_digest(&Sha256::digest(&content));
-            let list = if playground::FILES.contains(&name.as_str()) { &mut optional } else { &mut files };
+            let list = if is_optional(&name) { &mut optional } else { &mut files };
             list.push([url_for(&name, &content), digest.clone()]);
             if name.ends_with(".html") {
                 // Some hosts inject markup into every page, so the service worker looks for this tag instead of
@@ -53,6 +54,11 @@ fn should_cache(name: &str) -> bool {
     !(name == FILE_NAME || name.ends_with(".png") || name.starts_with("fault-scope"))
 }
 
+/// Returns whether a file is cached only on first use.
+fn is_optional(name: &str) -> bool {
+    playground::FILES.contains(&name) || name.starts_with(&format!("{CHUNK_DIR}/{BINARY_CHUNK}-"))
+}
+
 fn encode_digest(digest: &[u8]) -> String {
     BASE64.encode(&digest[..DIGEST_BYTES])
 }
@@ -60,6 +66,11 @@ fn encode_digest(digest: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn host_for_binaries_is_not_precached() {
+        assert!(is_optional("chunks/binary-0123abcd.wasm") && !is_optional("chunks/runs-0123abcd.wasm"));
+    }
 
     #[test]
     fn manifest_depends_on_file_contents() {

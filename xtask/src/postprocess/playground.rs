@@ -17,13 +17,16 @@ pub(crate) const FILES: [&str; 3] = [INTERPRETER_FILE, EDITOR_SCRIPT_FILE, EDITO
 /// Writes the interpreter's module and the editor's bundled script and style sheet into `site`.
 pub(super) fn write(site: &Path, interpreter: &[u8]) -> Result<()> {
     let library = CODEMIRROR.ensure_installed()?;
-    let concatenate = |names: &[&str], own: &str| -> Result<String> {
-        let paths =
-            names.iter().map(|name| library.join(name)).chain([workspace::root().join("static").join(own)]);
+    let concatenate = |names: &[&str], own: &[&str]| -> Result<String> {
+        let own = own.iter().map(|name| workspace::root().join("static").join(name));
+        let paths = names.iter().map(|name| library.join(name)).chain(own);
         Ok(paths.map(fs::read_to_string).collect::<Result<Vec<_>, _>>()?.join("\n"))
     };
     let scripts = ["codemirror.js", "javascript.js", "comment.js", "matchbrackets.js"];
-    fs::write(site.join(EDITOR_SCRIPT_FILE), concatenate(&scripts, EDITOR_SCRIPT_FILE)?)?;
-    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], EDITOR_STYLE_FILE)?)?;
+    fs::write(
+        site.join(EDITOR_SCRIPT_FILE),
+        concatenate(&scripts, &[EDITOR_SCRIPT_FILE, "binary-store.js"])?,
+    )?;
+    fs::write(site.join(EDITOR_STYLE_FILE), concatenate(&["codemirror.css"], &[EDITOR_STYLE_FILE])?)?;
     Ok(fs::write(site.join(INTERPRETER_FILE), interpreter)?)
 }

@@ -127,17 +127,16 @@ impl Controller {
     /// Opens a run at its cursor, or plays it from the start if it has none.
     pub(super) fn show_spec(&mut self, text: &str) {
         self.notice = None;
-        let session = match faultscope_labs::open(text) {
+        let mut session = match faultscope_labs::catalogue::open_at_start(text) {
             Ok(session) => session,
             Err(error) => return self.report_rejection(&error),
         };
-        let is_at_start = session.step() <= session.boot_steps();
+        // Most runs load at once, and then their history entry has a fingerprint.
+        session.continue_loading(session.step_budget(MAX_STEPS_PER_FRAME));
         self.lesson = CurrentLesson::default();
         self.push_run(session);
+        self.start_loading(true);
         self.after_edit();
-        if is_at_start {
-            self.play();
-        }
     }
 
     /// Replaces the displayed run by a reopened one and returns to the same time. A slider does this many times a
@@ -148,7 +147,7 @@ impl Controller {
             _ => self.run.read().now_us(),
         };
         let Some(mut session) = self.adopt_reopened(reopened) else { return };
-        if !session.advance(now_us, MAX_STEPS_PER_FRAME) {
+        if !session.advance(now_us, session.step_budget(MAX_STEPS_PER_FRAME)) {
             self.player.playback.set_target(PlaybackTarget::Time(now_us));
         }
         session.set_custom_names(self.run.read().custom_names().to_vec());

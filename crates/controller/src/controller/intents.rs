@@ -148,7 +148,12 @@ impl Controller {
             Intent::ViewChanged => self.run.is_edited = true,
             Intent::PanelLoaded => {}
             Intent::Notify(text) => self.notice = Some(text.into()),
-            Intent::Title(_) | Intent::Open(_) | Intent::History(_) | Intent::Lang(_) | Intent::Theme(_) => {
+            Intent::Title(_)
+            | Intent::Open(_)
+            | Intent::OpenBinary(_)
+            | Intent::History(_)
+            | Intent::Lang(_)
+            | Intent::Theme(_) => {
                 self.effects.push(Effect::Forward(intent));
             }
         }

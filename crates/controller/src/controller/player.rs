@@ -18,6 +18,8 @@ pub(super) struct Player {
     pub(super) speed: i32,
     /// Whether the user has set the speed. Until then, playback is paced.
     pub(super) is_speed_chosen: bool,
+    /// Whether the run that is loading then plays, if its cursor is at the start.
+    plays_when_loaded: bool,
     pub(super) clock: FrameClock,
     pub(super) motion: MotionClock,
     /// Whether the page has been asked for a frame that has not yet come.
@@ -31,6 +33,7 @@ impl Default for Player {
             pending_search: None,
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
+            plays_when_loaded: false,
             clock: FrameClock::default(),
             motion: MotionClock::default(),
             is_frame_pending: false,
@@ -71,6 +74,22 @@ impl Controller {
             Some(self.player.motion.now_us())
         } else {
             None
+        }
+    }
+
+    /// Simulates up to the link's cursor, over several frames if necessary. If that is the start and `plays` is set,
+    /// playback follows.
+    pub(super) fn start_loading(&mut self, plays: bool) {
+        self.player.plays_when_loaded = plays;
+        self.player.playback.set_target(PlaybackTarget::LinkCursor);
+        self.advance_playback(0);
+    }
+
+    /// Leaves the cursor to the user if they have moved it while a program's run was loading, which can take seconds.
+    pub(super) fn cancel_interrupted_loading(&mut self) {
+        let is_loading = self.run.read().is_loading() && self.run.read().variant().coding_task().is_some();
+        if is_loading && !matches!(self.player.playback.target(), PlaybackTarget::LinkCursor) {
+            self.run.edit(Session::cancel_loading);
         }
     }
 
@@ -164,6 +183,8 @@ impl Controller {
     pub(super) fn advance_playback(&mut self, real_us: u64) -> TickOutcome {
         let Player { speed, is_speed_chosen, .. } = self.player;
         let (was_animating, was_searching) = (self.player.is_animating(), self.player.is_searching());
+        let plays_next = self.player.plays_when_loaded
+            && matches!(self.player.playback.target(), PlaybackTarget::LinkCursor);
         let follows_speed = was_animating && is_speed_chosen && self.lesson.state.active().is_some();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
@@ -185,6 +206,9 @@ impl Controller {
                 self.hide_future();
                 if let Some(notification) = self.take_notifications() {
                     self.notice = Some(notification.into());
+                }
+                if plays_next && self.run.read().step() <= self.run.read().boot_steps() {
+                    self.play();
                 }
             }
             TickOutcome::RunEnded => {

@@ -1,6 +1,7 @@
 //! The validation of an imported run.
 
-use faultscope_framework::run::import::ImportError;
+use faultscope_framework::run::import::{ImportError, resolve_link};
+use faultscope_labs::catalogue::binary;
 
 /// Returns whether a file looks like a history, judging by its name and first bytes.
 pub fn is_history(name: &str, start: &[u8]) -> bool {
@@ -8,10 +9,24 @@ pub fn is_history(name: &str, start: &[u8]) -> bool {
     name.ends_with(".edn") || [":invoke", "\"invoke\"", "\"call_us\"", "jepsen."].into_iter().any(contains)
 }
 
-/// Returns the run spec if it opens. Its lab must already be loaded.
+/// Returns whether a file looks like a compiled program, even one for the wrong target, which the loader explains.
+pub fn is_binary(name: &str, start: &[u8]) -> bool {
+    // WebAssembly, ELF, PE, Mach-O, universal Mach-O, and the archive that Go builds from a library package.
+    let signatures: [&[u8]; 6] =
+        [b"\0asm", b"\x7fELF", b"MZ", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"!<arch>"];
+    name.ends_with(".wasm") || signatures.iter().any(|signature| start.starts_with(signature))
+}
+
+/// Returns the digest of a binary that a link or its lesson names, if it is not loaded.
+pub fn missing_binary(link: &str) -> Option<String> {
+    binary::missing(&resolve_link(link).ok()?.0)
+}
+
+/// Returns the run spec if it opens, or if the page must first ask for its binary. Its lab must already be loaded.
 pub fn validate_spec(text: String) -> Result<String, ImportError> {
     match faultscope_labs::open(&text) {
         Ok(_) => Ok(text),
+        Err(_) if missing_binary(&text).is_some() => Ok(text),
         Err(error) => Err(ImportError::Run(error)),
     }
 }

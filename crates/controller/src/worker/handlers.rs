@@ -29,14 +29,23 @@ thread_local! {
     static STORED_RUN: RefCell<Option<Run>> = const { RefCell::new(None) };
 }
 
-/// Parses a request, loads the lab that it needs and handles it.
-pub async fn load_and_handle(text: String) -> String {
+/// Parses a request, loads the lab and binaries that it needs and handles it. `read_binary` returns the contents
+/// of the file with a digest.
+pub async fn load_and_handle(text: String, read_binary: impl AsyncFn(String) -> Option<Vec<u8>>) -> String {
     let response = async {
         let request = parse_request(&text)?;
         if let Some(name) = required_lab(&request) {
             let id = name.split(':').next().unwrap_or_default();
             if catalogue::load_lab(id).await.is_err() || catalogue::load_lab_for(name).await.is_err() {
                 return Err(format!("failed to load the lab of `{name}`"));
+            }
+            while let Some(digest) = catalogue::binary::missing(name) {
+                let bytes = read_binary(digest.clone())
+                    .await
+                    .ok_or_else(|| format!("the page has no binary with the digest {digest}"))?;
+                catalogue::binary::load(bytes, Some(&digest))
+                    .await
+                    .map_err(|error| error.message(Lang::En))?;
             }
         }
         handle_request(request)
@@ -53,6 +62,7 @@ fn required_lab(request: &Request) -> Option<&str> {
     match request {
         Request::Fingerprint { run, .. }
         | Request::OpenAnalysis { run, .. }
+        | Request::OpenMeasurement { run }
         | Request::CheckProgram { run, .. } => Some(run),
         Request::Fingerprints(seeds) => Some(&seeds.variant),
         Request::Bench { workload, .. } | Request::StoreRun { workload, .. } => Some(workload),
@@ -79,7 +89,11 @@ pub fn handle_request(request: Request) -> Result<String, String> {
         Request::OpenExperiment(options) => experiment::open(&options),
         Request::RunExperiment { trials } => experiment::run(trials),
         Request::ExperimentResult { width_px, lang } => experiment::result(lang, width_px),
-        Request::CheckProgram { run, level, seed, lang } => program::check(&run, level, seed, lang),
+        Request::CheckProgram { run, level, seed, shrinks, lang } => {
+            program::check(&run, level, seed, shrinks, lang)
+        }
+        Request::OpenMeasurement { run } => program::open_measurement(&run),
+        Request::RunMeasurement { steps, lang } => program::run_measurement(steps, lang),
         Request::OpenAnalysis { run, property, until_us } => why::open(&run, &property, until_us),
         Request::RunAnalysis { property, replays, lang } => why::run(&property, replays, lang),
     };

@@ -44,11 +44,20 @@ pub enum Request {
         lang: Lang,
     },
     /// Checks a run's user program with one seed, at the fault level with index `level`. Returns JSON with the
-    /// cost and, if a property is violated, the shrunk run and a description.
+    /// cost, whether a property is violated and, if `shrinks` is set, the shrunk run and a description.
     CheckProgram {
         run: String,
         level: usize,
         seed: u64,
+        shrinks: bool,
+        #[serde(with = "LangCode")]
+        lang: Lang,
+    },
+    /// Starts measuring the efficiency of a run's user program, replacing any other measurement.
+    OpenMeasurement { run: String },
+    /// Simulates more steps. Returns JSON with the progress in percent and, once finished, the report's lines.
+    RunMeasurement {
+        steps: u64,
         #[serde(with = "LangCode")]
         lang: Lang,
     },

@@ -17,8 +17,13 @@ use serde_json::Value;
 /// Returns the first failure without faults, as the page receives it.
 fn find_bug(challenge: &str) -> (Failure, Session) {
     let failure = (0..DEFAULT_SEEDS).find_map(|seed| {
-        let request =
-            Request::CheckProgram { run: format!("playground:{challenge}"), level: 0, seed, lang: Lang::En };
+        let request = Request::CheckProgram {
+            run: format!("playground:{challenge}"),
+            level: 0,
+            seed,
+            shrinks: true,
+            lang: Lang::En,
+        };
         let response: Value = serde_json::from_str(&handle_request(request).unwrap()).unwrap();
         Failure::from_json(&response["failure"])
     });

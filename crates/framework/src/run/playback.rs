@@ -116,18 +116,17 @@ impl Playback {
 
     /// Advances by `real_us` of real time at `rate` virtual microseconds per real second.
     pub fn advance_by(&mut self, session: &mut Session, real_us: u64, rate: u64) -> TickOutcome {
+        let max_steps = session.step_budget(MAX_STEPS_PER_FRAME);
         let has_arrived = match &mut self.target {
             PlaybackTarget::Paused => return TickOutcome::Idle,
             PlaybackTarget::Continuous => return self.play_continuously(session, real_us, rate),
-            PlaybackTarget::LinkCursor => session.continue_loading(MAX_STEPS_PER_FRAME),
-            PlaybackTarget::Time(at_us) if *at_us > session.end_us() => {
-                session.advance(*at_us, MAX_STEPS_PER_FRAME)
-            }
+            PlaybackTarget::LinkCursor => session.continue_loading(max_steps),
+            PlaybackTarget::Time(at_us) if *at_us > session.end_us() => session.advance(*at_us, max_steps),
             PlaybackTarget::Time(at_us) => {
                 session.seek_time(*at_us);
                 true
             }
-            PlaybackTarget::Search(search) => match search.advance(session, MAX_STEPS_PER_FRAME) {
+            PlaybackTarget::Search(search) => match search.advance(session, max_steps) {
                 Some(false) => {
                     self.set_target(PlaybackTarget::Paused);
                     return TickOutcome::NotFound;
@@ -161,7 +160,10 @@ impl Playback {
         let due = real_us.saturating_mul(rate).saturating_add(self.carry);
         self.carry = due % SECOND_US;
         let before = session.step();
-        session.advance(session.now_us().saturating_add(due / SECOND_US), MAX_STEPS_PER_FRAME);
+        session.advance(
+            session.now_us().saturating_add(due / SECOND_US),
+            session.step_budget(MAX_STEPS_PER_FRAME),
+        );
         self.idle_frames = if session.step() == before { self.idle_frames + 1 } else { 0 };
         if self.idle_frames > MAX_IDLE_FRAMES && self.is_over(session) {
             self.set_target(PlaybackTarget::Paused);

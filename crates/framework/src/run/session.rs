@@ -55,6 +55,9 @@ const MAX_LOOKAHEAD_STEPS: u64 = 200_000;
 /// second for them.
 const FIRST_CHUNK_STEPS: u64 = 20_000;
 
+/// Roughly how many steps of a built-in protocol take as long as one step of a user's binary.
+const BINARY_STEP_COST: u64 = 100;
+
 /// A run with its cursor, branches and undo history.
 ///
 /// # Examples
@@ -182,7 +185,7 @@ impl Session {
     pub fn open_incremental(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         let mut session = Self::at_start(lab, spec)?;
         session.prepare_for_display();
-        session.continue_loading(FIRST_CHUNK_STEPS);
+        session.continue_loading(session.step_budget(FIRST_CHUNK_STEPS));
         Ok(session)
     }
 
@@ -252,9 +255,19 @@ impl Session {
         })
     }
 
+    /// Returns the number of new steps that take about as long as `steps` steps of a built-in protocol.
+    pub fn step_budget(&self, steps: u64) -> u64 {
+        if self.settings.binary_digest().is_some() { steps.div_ceil(BINARY_STEP_COST) } else { steps }
+    }
+
     /// Returns whether more steps must be simulated before the cursor reaches the link's position.
     pub fn is_loading(&self) -> bool {
         self.loading.is_some()
+    }
+
+    /// Gives up on reaching the link's cursor, and on checking its fingerprint.
+    pub fn cancel_loading(&mut self) {
+        self.loading = None;
     }
 
     /// Simulates up to `max_steps` further steps of loading and returns whether loading is complete.

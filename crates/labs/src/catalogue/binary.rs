@@ -112,6 +112,7 @@ pub fn missing(link: &str) -> Option<String> {
             .unwrap_or(part)
             .split([';', '=', '&'])
             .filter_map(code_setting::binary_digest);
-        digests.find(|digest| !is_loaded(digest)).map(str::to_owned)
+        // A run has one program. Loading every digest of a damaged link could displace the first.
+        digests.next().filter(|digest| !is_loaded(digest)).map(str::to_owned)
     })
 }

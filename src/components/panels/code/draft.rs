@@ -21,6 +21,11 @@ pub(crate) fn set_draft_owner(owner: Option<&str>) {
     OWNER.set(owner.map_or("", |owner| text_setting::intern(format!("@{owner}"))));
 }
 
+/// Returns whether the programs belong to an assignment.
+pub(super) fn is_in_assignment() -> bool {
+    !OWNER.get().is_empty()
+}
+
 fn owned_key(key: &str) -> &'static str {
     text_setting::intern(format!("{key}{}", OWNER.get()))
 }

@@ -1,6 +1,9 @@
-//! The worker request that checks a user's program.
+//! The worker requests that check a user's program.
+
+use std::cell::RefCell;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
+use faultscope_framework::analysis::efficiency::Measurement;
 use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::lab::coding_task::OperationCost;
@@ -8,7 +11,11 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
 use serde_json::{Value, json};
 
-pub(super) fn check(run: &str, level: usize, seed: u64, lang: Lang) -> Result<Value, String> {
+thread_local! {
+    static MEASUREMENT: RefCell<Option<Measurement>> = const { RefCell::new(None) };
+}
+
+pub(super) fn check(run: &str, level: usize, seed: u64, shrinks: bool, lang: Lang) -> Result<Value, String> {
     let session = catalogue::open_at_start(run).map_err(|error| error.message(lang))?;
     let level = FaultLevel::ALL.get(level).ok_or("unknown fault level")?;
     let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
@@ -20,7 +27,7 @@ pub(super) fn check(run: &str, level: usize, seed: u64, lang: Lang) -> Result<Va
         faults: FaultPlan::None,
         until_us: DEFAULT_DURATION_US,
     });
-    let failure = run.violation.map(|violation| {
+    let failure = run.violation.as_ref().filter(|_| shrinks).map(|violation| {
         let shrunk = violation.shrink();
         let report = FailureReport::new(lab, violation.property_id(), &shrunk, lang);
         let (run, steps) = (shrunk.run.to_string(), report.steps_json());
@@ -28,5 +35,23 @@ pub(super) fn check(run: &str, level: usize, seed: u64, lang: Lang) -> Result<Va
     });
     let OperationCost { operations, successes, messages, total_latency_us, max_latency_us } = run.cost;
     let cost = [operations, successes, messages, total_latency_us, max_latency_us];
-    Ok(json!({"cost": cost, "undecided": run.is_undecided, "failure": failure}))
+    Ok(
+        json!({"cost": cost, "undecided": run.is_undecided, "violated": run.violation.is_some(), "failure": failure}),
+    )
+}
+
+pub(super) fn open_measurement(run: &str) -> Result<Value, String> {
+    let session = catalogue::open_at_start(run).map_err(|error| error.message(Lang::En))?;
+    MEASUREMENT.set(Some(Measurement::new(&session).ok_or("this challenge has no efficiency goals")?));
+    Ok(json!({"percent": 0}))
+}
+
+pub(super) fn run_measurement(steps: u64, lang: Lang) -> Result<Value, String> {
+    let mut measurement = MEASUREMENT.take().ok_or("no measurement is open")?;
+    if measurement.advance(steps) {
+        return Ok(json!({"percent": 100, "report": measurement.report().describe(lang)}));
+    }
+    let percent = measurement.percent();
+    MEASUREMENT.set(Some(measurement));
+    Ok(json!({"percent": percent}))
 }

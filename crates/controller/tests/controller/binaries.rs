@@ -1,0 +1,134 @@
+//! A user's compiled program: choosing its run, loading that over several frames, and checking it in a worker.
+
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
+use faultscope_controller::intent::Intent;
+use faultscope_controller::view::binary::{first_run, format_size, run_for_file};
+use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
+use faultscope_controller::view::efficiency::EfficiencyCheck;
+use faultscope_controller::view::import::{is_binary, validate_spec};
+use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
+use faultscope_controller::worker::request::Request;
+use faultscope_framework::analysis::fault_level::CheckPlan;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::catalogue::{self, binary};
+use faultscope_testing::modules::{self, Behavior};
+use serde_json::{Value, json};
+
+use crate::driver::Page;
+
+fn lab() -> &'static Lab {
+    catalogue::lab("playground").unwrap()
+}
+
+fn run_of(behavior: Behavior) -> String {
+    first_run(lab(), "echo", &binary::load_blocking(modules::go(behavior), None).unwrap())
+}
+
+fn search_of(run: String) -> BugSearch {
+    let session = catalogue::open_at_start(&run).unwrap();
+    BugSearch::new(run, CheckPlan::new(session.variant(), session.settings()))
+}
+
+fn answer(request: Option<Request>) -> Result<Value, String> {
+    handle_request(request.unwrap()).map(|text| serde_json::from_str(&text).unwrap())
+}
+
+#[test]
+fn executables_are_told_from_other_files() {
+    assert!(
+        is_binary("main", &modules::go(Behavior::Echo))
+            && is_binary("main", b"\x7fELF")
+            && is_binary("a.wasm", b"")
+    );
+    assert!(!is_binary("a.run", b"raft:basic") && !is_binary("history.edn", b"{:type :invoke}"));
+    assert_eq!([1, 999_000, 999_001, 3_450_000].map(format_size), ["1 kB", "999 kB", "1.0 MB", "3.5 MB"]);
+}
+
+#[test]
+fn file_keeps_the_displayed_faults_or_names_its_challenge() {
+    let digest = "a".repeat(64);
+    let run = |displayed, name| run_for_file(lab(), displayed, name, &digest);
+    assert_eq!(
+        run(Some("playground:broadcast;r1;s7;code=solution;@900crash.n2;t50"), "echo.wasm"),
+        Some(format!("playground:broadcast;r1;s7;code=wasm+{digest};@900crash.n2"))
+    );
+    assert_eq!(run(Some("raft:basic"), "Unique_IDs.wasm"), Some(first_run(lab(), "unique-ids", &digest)));
+    assert_eq!((run(None, "solution.wasm"), run(None, "echo-broadcast.wasm")), (None, None));
+}
+
+#[test]
+fn binary_plays_when_opened_and_survives_a_change_of_challenge() {
+    let mut page = Page::open(&run_of(Behavior::Echo));
+    page.wait_until(Page::is_playing);
+    page.send(Intent::Variant("broadcast"));
+    assert!(page.url().contains(":broadcast;") && page.url().contains("code=wasm+"));
+    page.send(Intent::Setting("code", "solution".to_owned()));
+    page.send(Intent::Variant("echo"));
+    assert!(!page.url().contains("code="));
+}
+
+#[test]
+fn long_run_loads_over_several_frames_and_can_be_interrupted() {
+    let run = run_of(Behavior::Ticker);
+    let mut page = Page::open(&run);
+    page.send(Intent::ShowRun(format!("{run};t300")));
+    assert!(page.session().len() < 100);
+    page.settle();
+    assert_eq!((page.session().step(), page.is_playing()), (300, false));
+    page.send(Intent::ShowRun(format!("{run};t400")));
+    page.send(Intent::SeekStep(20));
+    assert_eq!(page.session().spec().cursor, Some(20));
+}
+
+#[test]
+fn worker_refuses_a_missing_or_different_file() {
+    let run = first_run(lab(), "echo", &"b".repeat(64));
+    assert_eq!(validate_spec(run.clone()), Ok(run.clone()), "the page should go on to ask for the file");
+    for (file, expected) in [(None, "no binary"), (Some(modules::go(Behavior::Echo)), "bbbb")] {
+        let request = json!({"fingerprint": {"run": run, "steps": 9}}).to_string();
+        let response = pin!(load_and_handle(request, async |_| file.clone()));
+        let Poll::Ready(text) = response.poll(&mut Context::from_waker(Waker::noop())) else {
+            panic!("pending")
+        };
+        assert!(text.starts_with("error ") && text.contains(expected), "{text}");
+    }
+}
+
+#[test]
+fn search_reports_shrinking_and_then_the_failure() {
+    let mut search = search_of(run_of(Behavior::Panic));
+    search.record(answer(search.next_request(Lang::En)));
+    assert!(search.is_shrinking() && search.failure().is_none());
+    search.record(answer(search.next_request(Lang::En)));
+    assert!(search.describe(Lang::En).contains("nil map"));
+    assert!(search.next_request(Lang::En).is_none() && search.describe_pass(Lang::En).is_none());
+    assert_eq!(search.levels(Lang::En).next().unwrap().1, LevelStatus::Failed);
+}
+
+#[test]
+fn challenge_is_passed_before_the_levels_beyond_it() {
+    let mut search = search_of(run_of(Behavior::Echo));
+    while search.describe_pass(Lang::En).is_none() {
+        search.record(answer(search.next_request(Lang::En)));
+    }
+    for (title, status) in search.levels(Lang::En) {
+        assert_eq!(title.contains("beyond"), status != LevelStatus::Passed, "{title}");
+    }
+    search.stop();
+    assert!(search.next_request(Lang::En).is_none() && search.describe(Lang::En).contains("Stopped"));
+}
+
+#[test]
+fn measurement_ends_with_a_report_or_an_error() {
+    let run = run_of(Behavior::Panic);
+    for (run, has_goals) in [(run.replace(":echo", ":broadcast"), true), (run, false)] {
+        let mut check = EfficiencyCheck::new(run);
+        while check.percent().is_some() {
+            check.record(answer(check.next_request(Lang::En)));
+        }
+        assert_eq!(check.describe(Lang::En)[0].contains("no efficiency goals"), !has_goals);
+    }
+}

@@ -1,0 +1,51 @@
+//! The parts of the code panel that offer and describe a compiled program.
+
+use faultscope_controller::view::binary::{BUILD_COMMAND, format_size};
+use yew::prelude::*;
+
+use super::draft;
+use crate::components::binary_picker::binary_picker;
+use crate::components::panels::PanelProps;
+use crate::platform::binary_store;
+use crate::strings;
+
+/// Renders the build command and the file picker.
+pub(super) fn offer(PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {
+    html! {
+        <details class="code-compiled">
+            <summary>{ strings::BINARY_OFFER.get(*lang) }</summary>
+            if draft::is_in_assignment() {
+                <p>{ strings::BINARY_IN_ASSIGNMENT.get(*lang) }</p>
+            } else {
+                <p>{ strings::BINARY_BUILD.get(*lang) }</p>
+                <pre class="build-command">{ BUILD_COMMAND }</pre>
+                <div class="code-actions">
+                    { binary_picker("btn", strings::BINARY_CHOOSE.get(*lang), on_intent) }
+                    <span class="muted">{ strings::BINARY_PRIVATE.get(*lang) }</span>
+                </div>
+            }
+        </details>
+    }
+}
+
+/// Renders the running file's name, size and digest, and the buttons that replace it.
+pub(super) fn summary(
+    digest: &str,
+    PanelProps { lang, on_intent, .. }: &PanelProps,
+    back: Callback<MouseEvent>,
+) -> Html {
+    let title = binary_store::kept(digest)
+        .map(|file| format!("{} · {}", file.name(), format_size(file.size() as u64)));
+    html! {
+        <>
+            <b>{ title }</b>
+            { binary_picker("text-btn", strings::BINARY_REPLACE.get(*lang), on_intent) }
+            <button type="button" class="text-btn code-back" onclick={back}>{ strings::BINARY_BACK.get(*lang) }</button>
+            <div class="code-binary">
+                <code>{ "SHA-256 " }{ digest }</code>
+                <p>{ strings::BINARY_REBUILD.get(*lang) }</p>
+                <pre class="build-command">{ BUILD_COMMAND }</pre>
+            </div>
+        </>
+    }
+}

@@ -1,0 +1,83 @@
+//! The choice of a coding task, its statement and the node API.
+
+use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_framework::lab::coding_task::CodingTask;
+use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::run::session::Session;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use super::binary;
+use crate::components::panels::PanelProps;
+use crate::strings;
+
+/// The node API: each signature and its description.
+const API: [(&str, LocalizedText); 14] = [
+    ("export function init(node)", strings::API_INIT),
+    ("export function onMessage(node, msg)", strings::API_ON_MESSAGE),
+    ("export function onTimer(node, name)", strings::API_ON_TIMER),
+    ("node.id, node.nodeIds", strings::API_IDS),
+    ("node.state", strings::API_STATE),
+    ("node.send(dest, body)", strings::API_SEND),
+    ("node.reply(msg, body)", strings::API_REPLY),
+    ("node.setTimer(name, ms), node.clearTimer(name)", strings::API_TIMERS),
+    ("node.persist(value)", strings::API_PERSIST),
+    ("node.stored", strings::API_STORED),
+    ("node.applied(index, value)", strings::API_APPLIED),
+    ("node.now(), node.random()", strings::API_CLOCK),
+    ("node.log(text)", strings::API_LOG),
+    ("node.show({label, color})", strings::API_SHOW),
+];
+
+/// Renders text in which backticks enclose code.
+fn with_code(text: &'static str) -> Html {
+    let part = |(index, part): (usize, &'static str)| {
+        if index % 2 == 0 {
+            part.into()
+        } else {
+            html! { <code>{ part }</code> }
+        }
+    };
+    text.split('`').enumerate().map(part).collect()
+}
+
+/// Renders the choice of task, its statement and the API reference.
+pub(super) fn view(session: &Session, task: &CodingTask, props: &PanelProps) -> Html {
+    let (lab, current, lang) = (session.lab(), session.variant().info().id, props.lang);
+    let on_intent = props.on_intent.clone();
+    let onchange = Callback::from(move |event: Event| {
+        let select = event.target_dyn_into::<HtmlSelectElement>();
+        if let Some(variant) = select.and_then(|select| lab.variant(&select.value())) {
+            on_intent.emit(Intent::Variant(variant.info().id));
+        }
+    });
+    let options = (1..).zip(lab.variants).map(|(number, variant): (u32, _)| {
+        let info = variant.info();
+        html! { <option value={info.id} selected={info.id == current}>{ format!("{number}. {}", info.title.get(lang)) }</option> }
+    });
+    let lessons = lab.lessons.iter().map(|lesson| {
+        let onclick = props.on_intent.reform(|_: MouseEvent| Intent::Lesson(LessonIntent::Open(lesson.id)));
+        html! { <button type="button" class="text-btn" {onclick} title={lesson.title.get(lang)}>{ strings::CODE_LESSON.get(lang) }</button> }
+    });
+    let api = API.iter().map(|(signature, text)| html! { <><dt><code>{ *signature }</code></dt><dd>{ with_code(text.get(lang)) }</dd></> });
+    html! {
+        <div class="code-task">
+            <div class="code-actions">
+                <select key={current} class="field" {onchange} aria-label={strings::CODE_CHALLENGE.get(lang)}>{ for options }</select>
+                <>{ for lessons }</>
+            </div>
+            <details open={session.settings().binary_digest().is_none()}>
+                <summary>{ strings::CODE_TASK.get(lang) }</summary>
+                <p>{ with_code(task.statement.get(lang)) }</p>
+                <pre>{ task.messages }</pre>
+            </details>
+            <details class="code-api">
+                <summary>{ "API" }</summary>
+                <dl>{ for api }</dl>
+                <p>{ with_code(strings::API_NOTES.get(lang)) }</p>
+                <p>{ lab.scope.map(|scope| scope.omitted.get(lang)) }</p>
+            </details>
+            { binary::offer(props) }
+        </div>
+    }
+}
