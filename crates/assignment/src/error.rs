@@ -25,6 +25,8 @@ pub enum Error {
     TooLarge,
     /// The file is something other than a hand-in.
     NotHandIn,
+    /// The file is a compiled program, which a hand-in cannot hold.
+    Binary,
     /// The file is exported progress instead of a hand-in.
     ProgressFile,
     /// The file is incomplete or malformed.
@@ -54,6 +56,7 @@ impl Error {
             Self::Unreadable(reason) => text!(strings::UNREADABLE, reason),
             Self::TooLarge => text!(strings::TOO_LARGE, max = MAX_FILE_BYTES / 1_000_000),
             Self::NotHandIn => text!(strings::NOT_HAND_IN),
+            Self::Binary => text!(strings::BINARY_FILE),
             Self::ProgressFile => text!(strings::PROGRESS_FILE),
             Self::Damaged => text!(strings::DAMAGED),
             Self::Version => text!(strings::OTHER_VERSION),

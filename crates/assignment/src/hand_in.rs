@@ -58,6 +58,9 @@ impl Work {
     /// # Errors
     /// Returns [`Error`] if the file is too large, is no hand-in, or is damaged or edited.
     pub fn from_file(bytes: &[u8]) -> Result<Self, Error> {
+        if bytes.starts_with(b"\0asm") {
+            return Err(Error::Binary);
+        }
         Self::from_json(read_json(bytes)?)
     }
 

@@ -165,4 +165,5 @@ fn binaries_are_graded_and_links_to_them_are_refused() {
         String::from_utf8(folder.grade(&["--goal", "playground:echo", "--level", "none"]).stdout).unwrap();
     let results = Vec::from_iter(output.lines().filter_map(|line| line.split('\t').nth(1)));
     assert_eq!(results, ["reached", "refused", "missed", "unreadable"], "{output}");
+    folder.assert_results(&["--assignment", &assignment(1).to_string()], 0.0, "assignments take JavaScript");
 }

@@ -58,7 +58,10 @@ impl Pool {
             None => self.allocate(start)?,
         };
         for entry in missing.into_iter().rev() {
-            node.execute(entry);
+            // A replay can fail where the original did not if the system is short of memory.
+            if node.execute(entry).failure.is_some() && entry.failure.is_none() {
+                return None;
+            }
         }
         Some(node)
     }

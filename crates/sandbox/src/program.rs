@@ -18,9 +18,10 @@ pub(crate) struct FuelBudget {
 /// One unit is about one bytecode instruction.
 const SCRIPT_FUEL: FuelBudget =
     FuelBudget { max: 30_000_000, gain_per_us: 20, per_input: 5_000, per_effect: 2_000, per_output_byte: 2 };
-/// One unit is a loop iteration or a call. Go needs about 20,000 for a small message.
+/// One unit is a loop iteration or a call. Go needs about 700 for a tick, 20,000 for a small message, 200,000 to parse
+/// 1,000 numbers, and 700,000 to collect a heap of 40,000 objects.
 const BINARY_FUEL: FuelBudget =
-    FuelBudget { max: 50_000_000, gain_per_us: 40, per_input: 2_000, per_effect: 1_000, per_output_byte: 1 };
+    FuelBudget { max: 20_000_000, gain_per_us: 40, per_input: 2_000, per_effect: 1_000, per_output_byte: 1 };
 
 /// What a node runs: a JavaScript module that exports its handlers, or a binary.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
