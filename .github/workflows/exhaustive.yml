@@ -27,6 +27,12 @@ jobs:
         run: sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth dbus-x11
       - name: Install actionlint
         run: GOBIN="$HOME/.cargo/bin" go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - name: Install the oldest Go release with a WASI port
+        run: GOBIN="$HOME/.cargo/bin" go install golang.org/dl/go1.21.13@latest && go1.21.13 download
       - run: cargo xtask test --exhaustive
       - uses: actions/upload-artifact@v4
         if: always()

@@ -179,7 +179,7 @@ fn expected_bench_response(name: &str) -> String {
 }
 
 /// Returns the worker's response and the time it took, in milliseconds by the worker's clock.
-fn timed_request(page: &mut Page, request: &Value) -> (String, f64) {
+pub(crate) fn timed_request(page: &mut Page, request: &Value) -> (String, f64) {
     let response = page.eval(&format!("faultscope_request({{ timed: {request} }})"));
     let response = response.as_str().unwrap_or_else(|| panic!("{request}: {response}"));
     let (elapsed_ms, body) = response.split_once(' ').unwrap_or_else(|| panic!("{request}: {response}"));

@@ -25,6 +25,7 @@ mod exports;
 mod faults;
 mod fingerprints;
 mod first_frames;
+mod go;
 mod harness;
 mod history;
 mod home;
@@ -64,6 +65,10 @@ mod user_lessons;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> std::process::ExitCode {
+    // These need Go, so they have a step of their own.
+    if std::env::var_os(go::PROGRAMS_VARIABLE).is_some() {
+        return harness::run(&[go::CHECKS]);
+    }
     // Modules with long tests come first, so that all threads finish at about the same time.
     harness::run(&[
         axe::CHECKS,

@@ -131,7 +131,7 @@ fn playhead_follows_mouse_drag(lab: &'static Lab) {
 }
 
 /// Returns the centre of the timeline's playhead.
-fn playhead_position(page: &mut Page) -> (f64, f64) {
+pub(crate) fn playhead_position(page: &mut Page) -> (f64, f64) {
     page.settle();
     let center = page.eval(
         "(() => { const box = document.querySelector('.timeline .playhead').getBoundingClientRect();

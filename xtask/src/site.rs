@@ -52,7 +52,7 @@ impl CompiledApp {
     ///
     /// Calls `on_bindgen_built` once another build can use the `tools` profile without delaying the app.
     pub(crate) fn compile(mode: BuildMode, on_bindgen_built: impl FnOnce() + Send + 'static) -> Result<Self> {
-        tools::ensure_wasm_target()?;
+        tools::ensure_target(tools::WASM_TARGET)?;
         let bindgen = thread::spawn(|| tools::build("faultscope-bindgen").inspect(|_| on_bindgen_built()));
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);

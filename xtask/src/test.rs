@@ -3,6 +3,7 @@
 //! The site is built and tested in parallel with the native steps, because both have long single-threaded
 //! phases. Each step's output is written to `target/test-logs/STEP.log` as it is produced.
 
+mod go;
 mod integration;
 mod report;
 mod runner;

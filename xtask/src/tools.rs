@@ -1,4 +1,4 @@
-//! Installs the WebAssembly target and builds the helper programs on demand, so that Rust is the only prerequisite.
+//! Installs a target and builds the helper programs on demand, so that Rust is the only prerequisite.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -55,17 +55,13 @@ pub(crate) fn test_command() -> Command {
 }
 
 /// Installs the WebAssembly target with rustup if it is missing.
-pub(crate) fn ensure_wasm_target() -> Result<()> {
-    let library = console::read_stdout(Command::new("rustc").args([
-        "--print",
-        "target-libdir",
-        "--target",
-        WASM_TARGET,
-    ]))?;
+pub(crate) fn ensure_target(target: &str) -> Result<()> {
+    let library =
+        console::read_stdout(Command::new("rustc").args(["--print", "target-libdir", "--target", target]))?;
     if Path::new(&library).is_dir() {
         return Ok(());
     }
-    console::with_progress(&format!("adding the target {WASM_TARGET}"), "10 s", || {
-        console::run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
+    console::with_progress(&format!("adding the target {target}"), "10 s", || {
+        console::run(Command::new("rustup").args(["target", "add", target]))
     })
 }

@@ -8,17 +8,17 @@ use std::{env, thread};
 use anyhow::{Context, Result, ensure};
 use clap::ValueEnum;
 
-use super::integration;
 use super::runner::{Runner, Tier};
+use super::{go, integration};
 use crate::chromium;
 use crate::console::Stopwatch;
-use crate::tools::{self, WASM_TARGET, ensure_wasm_target};
+use crate::tools::{self, WASM_TARGET, ensure_target};
 use crate::workspace::{self, PAGE_PACKAGE, cargo, cargo_test};
 
 const DENY_WARNINGS: [&str; 3] = ["--", "-D", "warnings"];
 /// Selects every package except the page, without Wasmtime.
 const FOR_HOST: [&str; 4] = ["--workspace", "--exclude", PAGE_PACKAGE, "--no-default-features"];
-/// Adds Wasmtime, which only one step compiles.
+/// Adds Wasmtime, which only exhaustive steps compile.
 const WITH_WASMTIME: [&str; 2] = ["--features", "faultscope-cli/wasmtime"];
 /// Selects the page.
 const FOR_WASM: [&str; 4] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET];
@@ -56,6 +56,8 @@ pub(super) enum Step {
     Hosts,
     /// Open dist/ in Firefox and WebKit and compare fingerprints with the CLI (exhaustive)
     Engines,
+    /// Build the Go examples with two releases; check and time them in the CLI and in dist/ (exhaustive)
+    Go,
     /// Lint and test the CLI with Wasmtime, and compare its fingerprints with Wasmi's (exhaustive)
     Wasmtime,
     /// Open the pages of `trunk build` and `trunk serve` (exhaustive)
@@ -84,6 +86,7 @@ impl Step {
             Self::Dist | Self::Browser | Self::Sizes => tier == Tier::Full,
             Self::Hosts
             | Self::Engines
+            | Self::Go
             | Self::Wasmtime
             | Self::Trunk
             | Self::Deny
@@ -96,7 +99,9 @@ impl Step {
     pub(super) fn site_build(self) -> Option<Self> {
         match self {
             Self::Site | Self::MainPaths => Some(Self::Site),
-            Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines => Some(Self::Dist),
+            Self::Dist | Self::Browser | Self::Sizes | Self::Hosts | Self::Engines | Self::Go => {
+                Some(Self::Dist)
+            }
             _ => None,
         }
     }
@@ -106,6 +111,7 @@ impl Step {
         match self {
             Self::Hosts => &["node", "npm", "python3", "mdbook", "quarto"],
             Self::Engines => &["node", "npm", "firefox", "geckodriver", "WebKitWebDriver", "xvfb-run"],
+            Self::Go => &["go"],
             Self::Trunk => &["trunk"],
             Self::Deny | Self::Advisories => &["cargo-deny"],
             Self::Actionlint => &["actionlint"],
@@ -113,10 +119,11 @@ impl Step {
         }
     }
 
-    /// Installs the WebAssembly target if this step needs it.
+    /// Installs the WebAssembly target that this step needs, if any. Fails early without a second Go release.
     pub(super) fn install_prerequisites(self) -> Result<()> {
         match self {
-            Self::LintWasm | Self::Docs | Self::Site | Self::Dist | Self::Trunk => ensure_wasm_target(),
+            Self::LintWasm | Self::Docs | Self::Site | Self::Dist | Self::Trunk => ensure_target(WASM_TARGET),
+            Self::Go => go::find_old_release().and_then(|_| ensure_target(go::WASI_TARGET)),
             _ => Ok(()),
         }
     }
@@ -157,6 +164,7 @@ impl Step {
             ),
             Self::Hosts => integration::test_hosts(runner),
             Self::Engines => integration::test_engines(runner),
+            Self::Go => go::test(runner, browser_test_command()?),
             Self::Wasmtime => test_wasmtime(runner),
             Self::Trunk => test_trunk(runner),
             Self::Deny => runner.run(external_tool("cargo-deny").args([
