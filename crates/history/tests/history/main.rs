@@ -5,5 +5,5 @@ mod checking;
 mod generate;
 mod kafka;
 mod reading;
-mod transactions;
 mod stored;
+mod transactions;
