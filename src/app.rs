@@ -281,10 +281,10 @@ impl App {
             Intent::Open(spec)
                 if self.binary.link.is_some() && route::current() == Route::Run(spec.clone()) =>
             {
-                self.navigate()
+                self.navigate();
             }
             Intent::OpenBinary(file) => {
-                (self.open_error, self.history, self.binary.file) = (None, None, Some(file))
+                (self.open_error, self.history, self.binary.file) = (None, None, Some(file));
             }
             Intent::Open(spec) => {
                 if let Some(run) = self.open(spec) {

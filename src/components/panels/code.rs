@@ -183,7 +183,7 @@ impl Component for CodePanel {
                 self.start_check(ctx, contents, &|run| Progress::Bugs(BugSearch::new(run, plan)));
             }
             Msg::Measure => {
-                self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)))
+                self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)));
             }
             Msg::Checked(number, _)
                 if number != self.check_number

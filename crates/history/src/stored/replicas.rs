@@ -126,7 +126,7 @@ impl Adapter for Counter {
                     .with("sum", integer(self.checker.acknowledged_sum())),
             ),
             Convergence::Diverged(read) => {
-                judgment.warn(Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]))
+                judgment.warn(Anomaly::new(AnomalyKind::Diverged, &[indices[0], indices[read]]));
             }
             Convergence::Undecided => judgment.obstacle = judgment.obstacle.or(Some(Obstacle::TooLarge)),
         }

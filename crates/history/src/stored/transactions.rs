@@ -102,7 +102,7 @@ impl Adapter for Transactions {
         match transactions::check(&self.transactions, self.model) {
             Ok(None) => {}
             Ok(Some(found)) if found.kind.is_checked_by_maelstrom(self.model) => {
-                judgment.reject(self.convert(&found))
+                judgment.reject(self.convert(&found));
             }
             Ok(Some(found)) => judgment.warn(self.convert(&found)),
             Err(TooLarge) => judgment.obstacle = judgment.obstacle.or(Some(Obstacle::TooLarge)),

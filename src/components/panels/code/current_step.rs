@@ -11,7 +11,7 @@ use crate::strings;
 pub(super) fn call(session: &Session, lang: Lang) -> Option<HandlerCall> {
     let (task, mut call) = (session.variant().coding_task()?, None);
     session.run().replay(session.step(), session.step(), |state, step| {
-        call = (task.handler_call)(&state.world, step, lang)
+        call = (task.handler_call)(&state.world, step, lang);
     });
     call
 }

@@ -5,8 +5,8 @@ use faultscope_sim::RunSpec;
 
 use super::Session;
 use super::node_names::replace_ids;
-use crate::lab::Lab;
 use crate::lab::i18n::Lang;
+use crate::lab::{Lab, Variant};
 
 /// The names that a coding task gives its servers and services, such as `n0` and `seq-kv`. Other labs have none.
 ///
@@ -18,7 +18,7 @@ pub struct Aliases(Vec<(NodeId, String)>);
 impl Aliases {
     /// Returns the aliases in a run of `lab`.
     pub fn of_run(lab: &'static Lab, spec: &RunSpec) -> Self {
-        let task = lab.variant(&spec.variant).and_then(|variant| variant.coding_task());
+        let task = lab.variant(&spec.variant).and_then(Variant::coding_task);
         task.and_then(|_| Session::at_start(lab, spec).ok()).map(|it| it.aliases()).unwrap_or_default()
     }
 

@@ -30,7 +30,7 @@ pub(super) fn stable_latencies_ms(steps: &[faultscope_sim::Step]) -> Vec<u64> {
         let Answer::Messages(read) = &reply.answer else { continue };
         let mut read = read.to_vec();
         sort(&mut read);
-        for (message, observed) in messages.iter_mut() {
+        for (message, observed) in &mut messages {
             if read.binary_search(message).is_ok() {
                 observed.known_us = Some(observed.known_us.unwrap_or(u64::MAX).min(step.at_us));
                 observed.present_us = observed.present_us.max(step.called_us);

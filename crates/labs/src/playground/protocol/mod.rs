@@ -259,7 +259,7 @@ impl Serialize for Request {
         }
         match self.operation {
             Operation::Poll { offsets } | Operation::CommitOffsets { offsets } => {
-                map.serialize_entry("offsets", &offsets)?
+                map.serialize_entry("offsets", &offsets)?;
             }
             Operation::Transaction { plan } => map.serialize_entry("txn", &plan.to_string())?,
             _ => {}

@@ -111,7 +111,7 @@ impl Server {
         self.log.clear();
         match (input, &mut self.setup) {
             (Input::Message { from, body }, Some(setup)) if !setup.admits(from, &body) => {
-                setup.held.push((from, body))
+                setup.held.push((from, body));
             }
             (Input::Message { from, body }, _) => self.receive(from, &body, fx),
             (Input::Timer(Timer::Program(name)), _) => {
@@ -175,7 +175,7 @@ impl Server {
         match (reply, request.next(fx.params().challenge)) {
             (None, _) => {}
             (Some((false, body)), _) => {
-                self.stop(FailureKind::SetupRefused(request.kind(), abbreviate(body, 200)), fx)
+                self.stop(FailureKind::SetupRefused(request.kind(), abbreviate(body, 200)), fx);
             }
             (Some(_), Some(next)) => {
                 setup.request = next;
