@@ -57,8 +57,7 @@ enum Position {
 }
 
 /// The complete state of a Go program between runs. It does not depend on the engine.
-#[derive(Clone)]
-pub struct Snapshot {
+pub(crate) struct Snapshot {
     image: Arc<Image>,
     globals: Vec<i64>,
     host: Host,
@@ -67,8 +66,7 @@ pub struct Snapshot {
 
 /// A program with its own memory and environment.
 ///
-/// Chromium allows only about 120 memories at a time, so prefer [`restart`](Self::restart) and
-/// [`restore`](Self::restore) to creating instances.
+/// Chromium allows only about 120 memories at a time, so prefer [`restart`](Self::restart) to creating instances.
 pub struct Instance {
     module: Module,
     machine: Box<dyn Machine>,
@@ -147,7 +145,7 @@ impl Instance {
     }
 
     /// Copies the program's state. Returns `None` unless [`Module::is_go`].
-    pub fn snapshot(&mut self) -> Option<Snapshot> {
+    pub(crate) fn snapshot(&mut self) -> Option<Snapshot> {
         if !self.module.is_go() {
             return None;
         }
@@ -160,7 +158,7 @@ impl Instance {
     ///
     /// # Errors
     /// Fails if the engine cannot allocate memory. The instance is then unchanged.
-    pub fn restore(&mut self, snapshot: &Snapshot) -> Result<(), EngineError> {
+    pub(crate) fn restore(&mut self, snapshot: &Snapshot) -> Result<(), EngineError> {
         self.machine.memory().reserve(snapshot.image.page_count())?;
         snapshot.image.copy_to(&mut *self.machine.memory(), self.host.page_count);
         for (index, &value) in snapshot.globals.iter().enumerate() {

@@ -4,10 +4,10 @@
 //! results. An [`Instance`] runs until it waits for input or for time to pass. It has virtual clocks, seeded random
 //! numbers and the three standard streams, but no files, network or environment variables.
 //!
-//! Go programs run on the browser's engine, Wasmtime or Wasmi, and support [`Snapshot`]s. Other programs keep their
+//! Go programs run on the browser's engine, Wasmtime or Wasmi, and can move between them. Other programs keep their
 //! call stack in the engine, so they run only natively, on Wasmi.
 //!
-//! Two things are not deterministic: the bit pattern of a NaN, and whether a restored Go program traps when `unsafe`
+//! Two things are not deterministic: the bit pattern of a NaN, and whether a restarted Go program traps when `unsafe`
 //! code accesses memory that it never allocated.
 
 mod engine;
@@ -22,7 +22,7 @@ mod tests;
 #[cfg(not(target_family = "wasm"))]
 pub use engine::native::config as engines;
 pub use error::{EngineError, ModuleError};
-pub use instance::{Instance, Output, Snapshot, State};
+pub use instance::{Instance, Output, State};
 pub use module::Module;
 
 /// The size limit of a module's file.

@@ -55,7 +55,7 @@ impl Module {
     }
 
     /// Returns `true` if the standard Go compiler built the program, in which case it supports snapshots.
-    pub fn is_go(&self) -> bool {
+    pub(crate) fn is_go(&self) -> bool {
         self.is_go
     }
 }

@@ -1,18 +1,18 @@
 //! Instruments the body of a function.
 //!
-//! A Go program has a million instructions, and few of them change. They are therefore skipped rather than decoded,
-//! and copied in ranges. Only instructions that every engine supports are accepted, and none that changes the table.
+//! A Go program has a million instructions, and few of them change. The others are copied in ranges rather than
+//! encoded again. Only instructions that every engine supports are accepted, and none that changes the table.
 
 use std::ops::Range;
 
 use wasm_encoder::{BlockType, Encode, InstructionSink, ValType};
-use wasmparser::{BinaryReader, FunctionBody};
+use wasmparser::{BinaryReader, FunctionBody, Operator};
 
 use crate::BYTES_PER_FUEL;
 use crate::ModuleError::{self, Invalid, UnsupportedFeature};
 
-pub(super) const END: u8 = 0x0b;
-pub(super) const I32_CONST: u8 = 0x41;
+/// The first byte of a vector instruction. The parser is built without them, and would call the module invalid.
+const SIMD_PREFIX: u8 = 0xfd;
 
 /// The estimated size of an engine's stack frame, apart from the locals.
 const FRAME_BYTES: u32 = 32;
@@ -65,24 +65,29 @@ pub(super) struct Body<'a> {
 impl<'a> Body<'a> {
     pub(super) fn scan(body: &FunctionBody<'a>, parameter_count: u32) -> Result<Self, ModuleError> {
         let bytes = body.as_bytes();
-        let mut reader = BinaryReader::new(bytes, 0);
-        let declaration_count = reader.read_var_u32()?;
-        let start = reader.current_position();
+        // This copy's positions are indices into `bytes`.
+        let body = FunctionBody::new(BinaryReader::new(bytes, 0));
+        let locals = body.get_locals_reader()?;
+        let (declaration_count, start) = (locals.get_count(), locals.original_position());
         let mut local_count = parameter_count;
-        for _ in 0..declaration_count {
-            local_count = local_count.saturating_add(reader.read_var_u32()?);
-            skip_type(&mut reader)?;
+        for declaration in locals {
+            local_count = local_count.saturating_add(declaration?.0);
         }
         if local_count > MAX_LOCALS {
             return Err(Invalid);
         }
-        let declarations = start..reader.current_position();
+        let mut reader = body.get_operators_reader()?;
+        let declarations = start..reader.original_position();
         let (mut instructions, mut starts_with_write) = (Vec::new(), false);
         while !reader.eof() {
-            let start = reader.current_position();
-            starts_with_write |= matches!(bytes[start], 0x24 | 0x36..=0x3e) && instructions.is_empty();
-            if let Some(instruction) = read_instruction(&mut reader)? {
-                instructions.push((instruction, start..reader.current_position()));
+            let start = reader.original_position();
+            if bytes[start] == SIMD_PREFIX {
+                return Err(UnsupportedFeature("simd"));
+            }
+            let operator = reader.read()?;
+            starts_with_write |= instructions.is_empty() && is_write(&operator);
+            if let Some(instruction) = classify(&operator)? {
+                instructions.push((instruction, start..reader.original_position()));
             }
         }
         Ok(Self { bytes, declaration_count, declarations, local_count, instructions, starts_with_write })
@@ -155,60 +160,66 @@ pub(super) fn trap_if_negative(code: &mut InstructionSink) {
     code.i32_const(0).i32_lt_s().if_(BlockType::Empty).unreachable().end();
 }
 
-/// Reads an instruction (WebAssembly Core Specification, section 5.4), and returns it unless it stays as it is.
-fn read_instruction(reader: &mut BinaryReader) -> Result<Option<Instruction>, ModuleError> {
-    let (index_count, instruction) = match reader.read_u8()? {
-        // Control, parametric and numeric instructions without immediates.
-        0x00 | 0x01 | 0x05 | END | 0x0f | 0x1a | 0x1b | 0x45..=0xc4 => return Ok(None),
-        // `block` and `if`.
-        0x02 | 0x04 => (0, skip_type(reader).map(|()| None)?),
-        0x03 => (0, skip_type(reader).map(|()| Some(Instruction::Loop))?),
-        // Branches, and accesses to locals and globals.
-        0x0c | 0x0d | 0x20..=0x24 => (1, None),
-        // `br_table`.
-        0x0e => (reader.read_var_u32()?.saturating_add(1), None),
-        0x10 => (0, Some(Instruction::Call(reader.read_var_u32()?))),
-        0x11 => (2, Some(Instruction::CallIndirect)),
-        // Loads and stores. A flag in the alignment announces a memory index.
-        0x28..=0x3e if reader.read_var_u32()? < 1 << 6 => (1, None),
-        0x28..=0x3e => return Err(UnsupportedFeature("multi-memory")),
-        0x3f => (1, Some(Instruction::MemorySize)),
-        0x40 => (1, Some(Instruction::MemoryGrow)),
-        // Constants.
-        I32_CONST | 0x42 => (0, reader.read_var_i64().map(|_| None)?),
-        0x43 => (0, reader.read_f32().map(|_| None)?),
-        0x44 => (0, reader.read_f64().map(|_| None)?),
-        0xfc => match reader.read_var_u32()? {
-            // Saturating conversions.
-            0..=7 => (0, None),
-            8 | 9 => return Err(UnsupportedFeature("passive-data")),
-            10 => (2, Some(Instruction::Bulk)),
-            11 => (1, Some(Instruction::Bulk)),
-            12..=17 => return Err(UnsupportedFeature("reference-types")),
-            19..=22 => return Err(UnsupportedFeature("wide-arithmetic")),
-            _ => return Err(Invalid),
-        },
-        0x06..=0x0a | 0x18 | 0x19 | 0x1f => return Err(UnsupportedFeature("exceptions")),
-        0x12 | 0x13 => return Err(UnsupportedFeature("tail-call")),
-        0x14 | 0x15 | 0x1c | 0x25 | 0x26 | 0xd0..=0xd6 | 0xfb => {
-            return Err(UnsupportedFeature("reference-types"));
-        }
-        0xfd => return Err(UnsupportedFeature("simd")),
-        0xfe => return Err(ModuleError::Threads),
-        _ => return Err(Invalid),
-    };
-    for _ in 0..index_count {
-        reader.read_var_u32()?;
-    }
-    Ok(instruction)
+/// Returns the instruction unless it stays as it is, or an error if it is not supported.
+fn classify(operator: &Operator) -> Result<Option<Instruction>, ModuleError> {
+    Ok(Some(match *operator {
+        Operator::Loop { .. } => Instruction::Loop,
+        Operator::Call { function_index } => Instruction::Call(function_index),
+        Operator::CallIndirect { .. } => Instruction::CallIndirect,
+        Operator::MemorySize { .. } => Instruction::MemorySize,
+        Operator::MemoryGrow { .. } => Instruction::MemoryGrow,
+        Operator::MemoryCopy { .. } | Operator::MemoryFill { .. } => Instruction::Bulk,
+        _ => return check_proposal(operator).map(|()| None),
+    }))
 }
 
-/// Skips the type of a block or a local.
-fn skip_type(reader: &mut BinaryReader) -> Result<(), ModuleError> {
-    match reader.read_var_s33()? {
-        // No type, one of the four number types, or a type index.
-        -64 | -4.. => Ok(()),
-        -5 => Err(UnsupportedFeature("simd")),
-        _ => Err(UnsupportedFeature("reference-types")),
+/// Returns an error unless the operator belongs to a proposal that is supported.
+fn check_proposal(operator: &Operator) -> Result<(), ModuleError> {
+    macro_rules! verdict {
+        (mvp) => {
+            Ok(())
+        };
+        (sign_extension) => {
+            Ok(())
+        };
+        (saturating_float_to_int) => {
+            Ok(())
+        };
+        (threads) => {
+            Err(ModuleError::Threads)
+        };
+        // The other operators of this proposal have been classified.
+        (bulk_memory) => {
+            Err(UnsupportedFeature("passive_segments"))
+        };
+        ($proposal:ident) => {
+            Err(UnsupportedFeature(stringify!($proposal)))
+        };
     }
+    macro_rules! match_operator {
+        ($(@$proposal:ident $name:ident $({ $($fields:tt)* })? => $visit:ident ($($arity:tt)*))*) => {
+            match operator {
+                $(Operator::$name { .. } => verdict!($proposal),)*
+                _ => Err(Invalid),
+            }
+        };
+    }
+    wasmparser::for_each_operator!(match_operator)
+}
+
+fn is_write(operator: &Operator) -> bool {
+    use Operator::*;
+    matches!(
+        operator,
+        GlobalSet { .. }
+            | I32Store { .. }
+            | I32Store8 { .. }
+            | I32Store16 { .. }
+            | I64Store { .. }
+            | I64Store8 { .. }
+            | I64Store16 { .. }
+            | I64Store32 { .. }
+            | F32Store { .. }
+            | F64Store { .. }
+    )
 }

@@ -4,10 +4,9 @@
 
 use wasmparser::{
     ConstExpr, Data, DataKind, Element, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody,
-    Global, Import, MemoryType, Parser, Payload, RefType, Table, TableInit, TypeRef, ValType,
+    Global, Import, MemoryType, Operator, Parser, Payload, RefType, Table, TableInit, TypeRef, ValType,
 };
 
-use super::code::{END, I32_CONST};
 use crate::ModuleError::{self, Invalid, UnsupportedFeature};
 use crate::host::{Call, WASI_MODULE};
 use crate::image::Image;
@@ -79,11 +78,11 @@ impl<'a> Sections<'a> {
                 }
             }
             Payload::TableSection(tables) if tables.count() > 1 => {
-                return Err(UnsupportedFeature("reference-types"));
+                return Err(UnsupportedFeature("reference_types"));
             }
             Payload::TableSection(tables) => tables.into_iter().try_for_each(|it| self.add_table(it?))?,
             Payload::MemorySection(memories) if memories.count() > 1 => {
-                return Err(UnsupportedFeature("multi-memory"));
+                return Err(UnsupportedFeature("multi_memory"));
             }
             Payload::MemorySection(memories) => {
                 memories.into_iter().try_for_each(|it| self.add_memory(it?))?;
@@ -101,7 +100,7 @@ impl<'a> Sections<'a> {
             }
             Payload::CodeSectionEntry(body) => self.bodies.push(body),
             Payload::DataSection(segments) => segments.into_iter().try_for_each(|it| self.add_data(it?))?,
-            Payload::StartSection { .. } => return Err(UnsupportedFeature("start-section")),
+            Payload::StartSection { .. } => return Err(UnsupportedFeature("start_section")),
             Payload::TagSection(_) => return Err(UnsupportedFeature("exceptions")),
             _ => {}
         }
@@ -119,7 +118,7 @@ impl<'a> Sections<'a> {
 
     fn add_table(&mut self, Table { ty, init }: Table) -> Result<(), ModuleError> {
         if ty.element_type != RefType::FUNCREF || !matches!(init, TableInit::RefNull) {
-            return Err(UnsupportedFeature("reference-types"));
+            return Err(UnsupportedFeature("reference_types"));
         }
         self.table_entries = ty.initial;
         if ty.initial > MAX_TABLE_ENTRIES { Err(ModuleError::TooMuchMemory) } else { Ok(()) }
@@ -140,7 +139,7 @@ impl<'a> Sections<'a> {
         match (ty.content_type, ty.mutable) {
             (ValType::I32 | ValType::I64, true) => self.mutable_globals.push(self.global_count),
             (ValType::I32 | ValType::I64 | ValType::F32 | ValType::F64, false) => {}
-            _ => return Err(UnsupportedFeature("non-integer-globals")),
+            _ => return Err(UnsupportedFeature("non_integer_globals")),
         }
         self.global_count += 1;
         Ok(())
@@ -150,7 +149,7 @@ impl<'a> Sections<'a> {
         let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(functions)) =
             (element.kind, element.items)
         else {
-            return Err(UnsupportedFeature("reference-types"));
+            return Err(UnsupportedFeature("reference_types"));
         };
         let offset = segment_offset(&offset_expr, functions.count().into(), self.table_entries)?;
         self.elements.push((offset, functions.into_iter().collect::<Result<_, _>>()?));
@@ -159,7 +158,7 @@ impl<'a> Sections<'a> {
 
     fn add_data(&mut self, Data { kind, data, .. }: Data) -> Result<(), ModuleError> {
         let DataKind::Active { offset_expr, .. } = kind else {
-            return Err(UnsupportedFeature("passive-data"));
+            return Err(UnsupportedFeature("passive_segments"));
         };
         let size = self.image.page_count() * PAGE_BYTES;
         self.image.write(segment_offset(&offset_expr, data.len() as u64, size.into())?, data);
@@ -169,10 +168,10 @@ impl<'a> Sections<'a> {
 
 /// Evaluates the offset of a segment of `len` items, which must fit in a table or memory of `size` items.
 fn segment_offset(expression: &ConstExpr, len: u64, size: u64) -> Result<u32, ModuleError> {
-    let mut reader = expression.get_binary_reader();
-    let (I32_CONST, offset, END) = (reader.read_u8()?, reader.read_var_i32()? as u32, reader.read_u8()?)
-    else {
-        return Err(UnsupportedFeature("extended-const"));
+    let mut reader = expression.get_operators_reader();
+    let (Operator::I32Const { value }, Operator::End) = (reader.read()?, reader.read()?) else {
+        return Err(UnsupportedFeature("extended_const"));
     };
+    let offset = value as u32;
     if u64::from(offset) + len <= size { Ok(offset) } else { Err(Invalid) }
 }

@@ -46,11 +46,11 @@ fn unsupported_modules_are_identified() {
         (r#"(import "env" "log" (func)) (data "Traceback (most recent call last):")"#, Python),
         ("(memory 4097)", TooMuchMemory),
         ("(table 2000000 funcref)", TooMuchMemory),
-        ("(table 1 funcref) (func unreachable table.grow drop)", UnsupportedFeature("reference-types")),
+        ("(table 1 funcref) (func unreachable table.grow drop)", UnsupportedFeature("reference_types")),
         ("(func (drop (v128.const i64x2 0 0)))", UnsupportedFeature("simd")),
-        ("(func (return_call 1))", UnsupportedFeature("tail-call")),
-        ("(memory 1) (memory 1)", UnsupportedFeature("multi-memory")),
-        ("(start 0)", UnsupportedFeature("start-section")),
+        ("(func (return_call 1))", UnsupportedFeature("tail_call")),
+        ("(memory 1) (memory 1)", UnsupportedFeature("multi_memory")),
+        ("(start 0)", UnsupportedFeature("start_section")),
         (r#"(memory 1) (data (i32.const 65535) "ab")"#, Invalid),
     ] {
         assert_eq!(error(&format!(r#"{fields} (func (export "_start"))"#)), Some(expected), "{fields}");
