@@ -6,6 +6,7 @@ use std::io::{self, Read, Write};
 use std::path::Path;
 
 use faultscope_framework::analysis::check::Trial;
+use faultscope_framework::analysis::fault_level::CheckPlan;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::i18n::{Lang, excerpt};
@@ -28,6 +29,8 @@ use crate::{program_file, progress, script, suggestions};
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
 /// The default time to keep running after the last action, in microseconds.
 const AFTER_ACTIONS_US: u64 = 1_000_000;
+/// The same under Maelstrom's conventions, where the final reads follow the last timeouts and 10 s of quiet.
+const FINAL_READS_US: u64 = 30_000_000;
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
 /// The number of steps sampled to predict when the step limit will be reached.
@@ -92,7 +95,10 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
         }
         return Ok(until_us);
     }
-    let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(AFTER_ACTIONS_US));
+    let session = open_without_actions(spec)?;
+    let is_finite = CheckPlan::new(session.variant(), session.settings()).is_finite;
+    let after_us = if is_finite { FINAL_READS_US } else { AFTER_ACTIONS_US };
+    let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(after_us));
     if default_us <= MAX_IMPLICIT_UNTIL_US {
         return Ok(default_us);
     }

@@ -21,6 +21,14 @@ fn an_echo_server_passes() {
 }
 
 #[test]
+fn a_run_reaches_the_final_reads_by_default() {
+    let spec = "playground:broadcast;conventions=maelstrom";
+    assert!(stdout_of(&["run", spec]).contains("\ndelivered: held"));
+    let partitioned = format!("{spec};@100000cut.n1.n2_n3_n4_n5;@9000000heal");
+    assert!(failure_of(&["run", &partitioned]).contains("has not returned message"));
+}
+
+#[test]
 fn a_link_needs_the_same_file() {
     let file = temp_file("linked.wasm", &modules::go(Behavior::Echo));
     let other = temp_file("other.wasm", &modules::go(Behavior::Ticker));

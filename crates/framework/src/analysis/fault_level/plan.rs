@@ -20,7 +20,7 @@ pub struct CheckPlan {
     /// The last level that the challenge demands.
     pub last_required: FaultLevel,
     /// See [`MaelstromTest::is_finite`].
-    pub(in crate::analysis) is_finite: bool,
+    pub is_finite: bool,
 }
 
 impl CheckPlan {
