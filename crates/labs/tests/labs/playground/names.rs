@@ -15,9 +15,11 @@ use super::*;
 const UNTIL_US: u64 = 200_000;
 
 fn open(variant: &str, behavior: Behavior, fields: &str) -> Session {
-    let code = code_setting::encode_binary(&binary::load_blocking(modules::go(behavior), None).unwrap());
-    let mut session =
-        faultscope_labs::open(&format!("playground:{variant};r1;s1;code={code};{fields}")).unwrap();
+    let code = code_setting::encode_binary(
+        &binary::load_blocking(modules::go(behavior), None).expect("the module should load"),
+    );
+    let mut session = faultscope_labs::open(&format!("playground:{variant};r1;s1;code={code};{fields}"))
+        .expect("the run should open");
     session.advance(UNTIL_US, 1_000);
     session
 }
@@ -45,8 +47,8 @@ fn ids(text: &str) -> Vec<u16> {
 
 fn written<T>(write: impl FnOnce(&mut Vec<u8>) -> std::io::Result<T>) -> String {
     let mut bytes = Vec::new();
-    write(&mut bytes).unwrap();
-    String::from_utf8(bytes).unwrap()
+    write(&mut bytes).expect("the export should succeed");
+    String::from_utf8(bytes).expect("the export should be UTF-8")
 }
 
 /// Every action concerns the last server, so a missing translation shows `n3`, and a repeated one `n1`.

@@ -26,7 +26,7 @@ fn results(service: &str, servers: u16, first: &str, others: &str) -> Vec<Vec<Va
     );
     let latency_us = if servers == 1 { "400000-500000" } else { "1000-2000" };
     let link = format!("{};servers={servers};clients=0;latency_us={latency_us}", spec("g-counter", &source));
-    let mut session = faultscope_labs::open(&link).unwrap();
+    let mut session = faultscope_labs::open(&link).expect("the run should open");
     session.advance(100_000_000, 10_000);
     let states = session.world().servers().map(|node| session.variant().state(node));
     states.map(|state| state["state"].as_array().unwrap_or_else(|| panic!("{state:?}")).clone()).collect()

@@ -26,7 +26,7 @@ export async function onMessage(node, msg) {
 }";
 
 fn open(source: &str, fields: &str) -> Session {
-    faultscope_labs::open(&format!("{}{fields}", spec("g-counter", source))).unwrap()
+    faultscope_labs::open(&format!("{}{fields}", spec("g-counter", source))).expect("the run should open")
 }
 
 /// Returns the number of messages to or from a service that a run has lost, other than at a crashed server.
