@@ -1,4 +1,4 @@
-//! Replaces the hashes in wasm-bindgen's import names by counters, which saves 5 KB after compression.
+//! Replaces wasm-bindgen's hashed import names by counters, which saves 6 KB after compression.
 //!
 //! A name such as `__wbg_get_4687d8d8c2017d52` keeps its length, so no offset in the module changes. Chunks import
 //! only from the main module, and so never contain these names.
@@ -30,12 +30,12 @@ fn numbered_names(script: &str) -> Vec<(&str, String)> {
     let mut counts = BTreeMap::new();
     let mut numbered = Vec::new();
     for name in names {
-        if let Some((stem, hash)) = name.rsplit_once('_')
+        if let Some((_, hash)) = name.rsplit_once('_')
             && hash.len() == HASH_DIGITS
             && hash.bytes().all(|digit| digit.is_ascii_hexdigit())
         {
-            let count: &mut usize = counts.entry(stem).or_default();
-            numbered.push((name, format!("{stem}_{count:0HASH_DIGITS$}")));
+            let count: &mut usize = counts.entry(name.len()).or_default();
+            numbered.push((name, format!("_{count:0digits$}", digits = name.len() - 1)));
             *count += 1;
         }
     }
@@ -64,7 +64,7 @@ mod tests {
         let renamed = rename(script.into(), &numbered_names(script));
         assert_eq!(
             String::from_utf8(renamed).unwrap(),
-            "__wbg_get_0000000000000001: __wbg_get_0000000000000000(__wbg_init, __wbg_get_0000000000000001)"
+            "_0000000000000000000000001: _0000000000000000000000000(__wbg_init, _0000000000000000000000001)"
         );
     }
 }
