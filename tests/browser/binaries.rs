@@ -21,7 +21,7 @@ fn run_of(behavior: Behavior) -> String {
     format!("playground:echo;r1;s1;code=wasm+{}", binary::load_blocking(modules::go(behavior), None).unwrap())
 }
 
-fn drop_file(page: &mut Page, name: &str, bytes: &[u8]) {
+pub(crate) fn drop_file(page: &mut Page, name: &str, bytes: &[u8]) {
     page.eval(&format!(
         "(dataTransfer => {{
             dataTransfer.items.add(new File([new Uint8Array({bytes:?})], '{name}'));
@@ -30,7 +30,7 @@ fn drop_file(page: &mut Page, name: &str, bytes: &[u8]) {
     ));
 }
 
-fn wait_for_text(page: &mut Page, selector: &str, text: &str) {
+pub(crate) fn wait_for_text(page: &mut Page, selector: &str, text: &str) {
     page.wait_for(&format!("document.querySelector('{selector}')?.textContent.includes('{text}')"));
 }
 

@@ -137,7 +137,7 @@ fn cycles_are_found_under_the_chosen_model() {
     let solution = task(TXN).solution;
     let backwards = INTERLEAVING_STORE.replace(
         "of msg.body.txn",
-        "of msg.src === 'c1' ? msg.body.txn : [2, 3, 0, 1].map((i) => msg.body.txn[i])",
+        "of msg.src === 'c1' ? msg.body.txn : [2, 3, 0, 1].map((i) => msg.body.txn[i]).filter(Boolean)",
     );
     for (source, model, second, expected) in [
         (&*backwards, "read-uncommitted", "@2do.c2.txn.n1.0", ["G0", "ww(0)"]),
