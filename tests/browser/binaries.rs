@@ -87,14 +87,16 @@ fn link_asks_for_its_file_and_refuses_another() {
 }
 
 fn search_can_be_stopped_and_a_rebuilt_file_keeps_the_faults() {
-    let mut page = Page::open("#playground:echo;r1;s5;@900000crash.n2", View::DESKTOP);
+    let mut page = Page::open("#playground:echo", View::DESKTOP);
     page.wait_for("document.querySelector('.CodeMirror')");
     page.eval("document.querySelector('.CodeMirror').CodeMirror.setValue('// my draft'), true");
-    for (name, behavior) in [("first.wasm", Behavior::Echo), ("second.wasm", Behavior::Panic)] {
-        drop_file(&mut page, name, &modules::go(behavior));
-        wait_for_text(&mut page, ".code-source", name);
-        assert!(final_hash(&mut page).contains("@900000crash.n2"));
-    }
+    drop_file(&mut page, "first.wasm", &modules::go(Behavior::Echo));
+    wait_for_text(&mut page, ".code-source", "first.wasm");
+    page.eval(&format!("location.hash = '{};@900000crash.n1'", run_of(Behavior::Echo)));
+    wait_for_text(&mut page, ".code-faults", "n0");
+    drop_file(&mut page, "second.wasm", &modules::go(Behavior::Panic));
+    wait_for_text(&mut page, ".code-source", "second.wasm");
+    assert!(final_hash(&mut page).contains("@900000crash.n1"));
     // The worker never receives the file, so its first request cannot end by itself.
     page.eval(
         "window.host = { ...faultscopeHost }, faultscopeHost.readBinary = () => new Promise(() => { window.isHeld = true; }),

@@ -25,7 +25,7 @@ pub(crate) fn with_variant(session: &Session, variant: &str) -> Result<ReopenedR
     if session.settings().binary_digest().is_none() {
         spec.settings.retain(|(key, _)| key != code_setting::KEY);
     }
-    open_lenient(spec, None)
+    reopen(session, spec, None)
 }
 
 /// Reopens the run with one setting changed.
@@ -33,12 +33,31 @@ pub fn with_setting(session: &Session, key: &str, value: &str) -> Result<Reopene
     let mut spec = base_spec(session);
     spec.settings.retain(|(existing, _)| existing != key);
     spec.settings.push((key.to_owned(), value.to_owned()));
-    open_lenient(spec, Some(key))
+    reopen(session, spec, Some(key))
 }
 
 /// Reopens the run with another seed.
 pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, OpenError> {
     open_lenient(RunSpec { seed, ..base_spec(session) }, None)
+}
+
+/// Opens the successor of `old`. Services are numbered after the servers, so an id may now belong to another kind of
+/// node; the actions that name such an id are omitted too.
+fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
+    let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
+    let service =
+        |session: &Session, id| session.run().config().is_service(id).then(|| session.aliases().get(id));
+    let mut spec = base_spec(&session);
+    spec.actions.retain(|scheduled| {
+        let applies =
+            scheduled.action.nodes().into_iter().all(|id| service(old, id) == service(&session, id));
+        omitted.extend((!applies).then(|| scheduled.action.to_string()));
+        applies
+    });
+    if spec.actions.len() == session.run().actions().len() {
+        return Ok(ReopenedRun { session, omitted });
+    }
+    Ok(ReopenedRun { session: open_lenient(spec, None)?.session, omitted })
 }
 
 /// Opens a run, omitting whatever does not apply. An error in the variant or in the setting `required_key` is

@@ -7,11 +7,14 @@ use faultscope_sim::RunSpec;
 /// The command that builds a Go program for the page.
 pub const BUILD_COMMAND: &str = "GOOS=wasip1 GOARCH=wasm go build -o solution.wasm";
 
-/// Returns the run of `link` from its start, with the same faults and the binary `digest` as its program. Returns
-/// `None` unless the link is a run of `lab`.
+/// Returns the run of `link` from its start, with the binary `digest` as its program. Returns `None` unless the link is
+/// a run of `lab`. Only another binary's faults are kept, because JavaScript has a different cluster.
 pub fn replace_program(lab: &Lab, link: &str, digest: &str) -> Option<String> {
     let (spec, _) = comparison::parse_link(&import::resolve_link(link).ok()?.0).ok()?;
     let mut spec = RunSpec { cursor: None, panels: Vec::new(), ..spec };
+    if code_setting::binary_of(&spec).is_none() {
+        spec.actions.clear();
+    }
     code_setting::set(&mut spec, code_setting::encode_binary(digest));
     (spec.lab == lab.id).then(|| spec.to_string())
 }

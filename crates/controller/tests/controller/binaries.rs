@@ -50,9 +50,14 @@ fn executables_are_told_from_other_files() {
 #[test]
 fn file_keeps_the_displayed_faults_or_names_its_challenge() {
     let digest = "a".repeat(64);
+    let earlier = format!("playground:broadcast;r1;s7;code=wasm+{};@900crash.n2;t50", "b".repeat(64));
     let run = |displayed, name| run_for_file(lab(), displayed, name, &digest);
     assert_eq!(
         run(Some("playground:broadcast;r1;s7;code=solution;@900crash.n2;t50"), "echo.wasm"),
+        Some(format!("playground:broadcast;r1;s7;code=wasm+{digest}"))
+    );
+    assert_eq!(
+        run(Some(&earlier), "echo.wasm"),
         Some(format!("playground:broadcast;r1;s7;code=wasm+{digest};@900crash.n2"))
     );
     assert_eq!(run(Some("raft:basic"), "Unique_IDs.wasm"), Some(first_run(lab(), "unique-ids", &digest)));
@@ -68,6 +73,18 @@ fn binary_plays_when_opened_and_survives_a_change_of_challenge() {
     page.send(Intent::Setting("code", "solution".to_owned()));
     page.send(Intent::Variant("echo"));
     assert!(!page.url().contains("code="));
+}
+
+#[test]
+fn fault_of_a_server_never_moves_to_a_service() {
+    let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
+    let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n3;@900crash.n4"));
+    let faults =
+        |page: &Page| Vec::from_iter(page.session().run().actions().iter().map(|it| it.action.to_string()));
+    page.send(Intent::Variant("g-counter"));
+    assert_eq!(faults(&page), ["crash.n1", "crash.n3"]);
+    page.send(Intent::Setting("servers", "2".to_owned()));
+    assert_eq!(faults(&page), ["crash.n1"]);
 }
 
 #[test]
