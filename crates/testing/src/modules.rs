@@ -7,6 +7,8 @@ pub enum Behavior {
     Echo,
     /// Like `Echo`, but also logs `tick` when it starts and after every 100 ms without a message.
     Ticker,
+    /// Like `Echo`, but also logs the lines of Maelstrom's Go library, and `Sent 3 values`.
+    LibraryLog,
     /// Panics like Go, with `assignment to entry in nil map` at `main.go:42`.
     Panic,
     /// Logs `no handler` and exits with status 1.
@@ -32,6 +34,10 @@ impl Behavior {
         const PANIC: &str = "(call $print (i32.const 2)) (call $exit (i32.const 2))";
         match self {
             Self::Echo | Self::Ticker => ("", ""),
+            Self::LibraryLog => (
+                "2026/01/01 00:00:00 Received {}\n2026/01/01 00:00:00 Sent {}\n2026/01/01 00:00:00 Sent 3 values\n",
+                "(call $print (i32.const 2))",
+            ),
             Self::Panic => (
                 "panic: assignment to entry in nil map\n\ngoroutine 6 [running]:\nmain.main.func1()\n\t/echo/main.go:42 +0x5\n",
                 PANIC,

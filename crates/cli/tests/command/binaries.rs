@@ -29,6 +29,15 @@ fn a_run_reaches_the_final_reads_by_default() {
 }
 
 #[test]
+fn the_go_librarys_log_of_messages_is_not_among_the_events() {
+    let file = temp_file("logs.wasm", &modules::go(Behavior::LibraryLog));
+    let export = |format| stdout_of(&["run", "playground", "--node", &file, "--format", format]);
+    let events = export("events");
+    assert!(events.contains("Sent 3 values") && !events.contains("Sent {") && !events.contains("Received {"));
+    assert!(export("states").contains("Received {"));
+}
+
+#[test]
 fn a_link_needs_the_same_file() {
     let file = temp_file("linked.wasm", &modules::go(Behavior::Echo));
     let other = temp_file("other.wasm", &modules::go(Behavior::Ticker));

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 
 use super::setup::{SETUP_CLIENT, SETUP_TIMEOUT_US, Setup, SetupRequest, grid_topology, server_names};
 use super::state_machine::PlaygroundNode;
-use super::{Challenge, Message, Note, Timer, abbreviate};
+use super::{Challenge, Message, Note, Timer, abbreviate, go_log};
 
 /// A running program.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -213,7 +213,9 @@ impl Server {
         for effect in self.process.effects() {
             if let Effect::Log(text) = effect {
                 self.log.push(text.clone());
-                fx.note(Note::Logged { text: text.clone() });
+                if !(fx.params().program.is_binary() && go_log::is_routine(text)) {
+                    fx.note(Note::Logged { text: text.clone() });
+                }
             }
         }
         if let Some(failure) = self.process.failure() {

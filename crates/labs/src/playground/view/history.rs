@@ -7,6 +7,7 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_sim::{History, StepKind};
 
+use crate::playground::protocol::go_log::without_timestamp;
 use crate::playground::protocol::state_machine::PlaygroundNode;
 use crate::playground::protocol::{Answer, Note, Operation, Reply};
 use crate::playground::{Step, World};
@@ -44,18 +45,11 @@ impl Observations {
         for note in step.notes() {
             let Note::Logged { text } = note else { continue };
             let line = without_timestamp(text);
-            if !line.is_empty() && !line.starts_with("Sent {") && !line.starts_with("Received {") {
+            if !line.is_empty() {
                 self.logged.insert(node, line.into());
             }
         }
     }
-}
-
-/// Removes the date and time with which Go's `log` package starts a line.
-fn without_timestamp(line: &str) -> &str {
-    const PATTERN: &str = "0000/00/00 00:00:00 ";
-    let shape = line.bytes().take(PATTERN.len()).map(|byte| if byte.is_ascii_digit() { b'0' } else { byte });
-    if shape.eq(PATTERN.bytes()) { &line[PATTERN.len()..] } else { line }
 }
 
 impl History<PlaygroundNode> for Observations {
