@@ -5,6 +5,7 @@ use std::io::Write;
 use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
+use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::lab::units::format_seconds;
@@ -111,6 +112,11 @@ fn write_report(
         "{title}{step_label}: {}",
         search.session().aliases().apply(&search.describe_violation(lang))
     )?;
+    let property = search.session().properties().iter().find(|property| property.id == id);
+    let report = property.and_then(|property| FailureReport::of_violation(search.session(), property, lang));
+    for step in report.iter().flat_map(|report| &report.steps) {
+        writeln!(out, "   [{}] {}", step.number, step.label())?;
+    }
     for (number, cause) in (1..).zip(&explanation.causes) {
         writeln!(
             out,

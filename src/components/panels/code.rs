@@ -219,6 +219,13 @@ impl Component for CodePanel {
         let search_label =
             if check.is_some_and(Check::is_running) { strings::CODE_STOP } else { strings::CODE_FIND_BUG };
         let action_count = session.run().actions().len().to_string();
+        let failure = match check {
+            Some(check) => check
+                .failure()
+                .map(|failure| failure_steps::view(failure, &session, ctx.props()))
+                .unwrap_or_default(),
+            None => html! { <failure_steps::RunFailure ..ctx.props().clone() /> },
+        };
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
         html! {
             <section class={classes!("code-panel", contents.is_binary.then_some("has-binary"))} aria-label={strings::CODE_EDITOR.get(lang)}>
@@ -241,7 +248,7 @@ impl Component for CodePanel {
                 }
                 // Children are matched by position, so their number must not change, or the editor would move.
                 { check.map(|check| check.view(lang)).unwrap_or_default() }
-                { check.and_then(Check::failure).map(|failure| failure_steps::view(failure, &session, ctx.props())).unwrap_or_default() }
+                { failure }
                 { action_list(&session, ctx.props()) }
                 { current_step::view(&session, lang) }
             </section>

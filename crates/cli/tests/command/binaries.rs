@@ -26,6 +26,7 @@ fn a_run_reaches_the_final_reads_by_default() {
     assert!(stdout_of(&["run", spec]).contains("\ndelivered: held"));
     let partitioned = format!("{spec};@100000cut.n1.n2_n3_n4_n5;@9000000heal");
     assert!(failure_of(&["run", &partitioned]).contains("has not returned message"));
+    assert!(stdout_of(&["why", &partitioned]).contains("is lost"));
 }
 
 #[test]

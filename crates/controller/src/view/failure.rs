@@ -1,15 +1,17 @@
 //! A failure that *Find a bug* has found, and the navigation to the steps that led to it.
 
+use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::lab::coding_task::TracedStep;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
+use faultscope_sim::{MonitorStatus, Property, RunSpec};
 use serde_json::Value;
 
 use crate::intent::Intent;
 
 /// The failure of a user's program.
 pub struct Failure {
-    /// The shrunk run, with its cursor at the violation.
+    /// The run, with its cursor at the violation.
     pub run: RunSpec,
     /// How the property is violated.
     pub message: String,
@@ -31,6 +33,25 @@ impl Failure {
             steps: json["steps"].as_array()?.iter().filter_map(step).collect(),
             property: json["property"].as_str()?.to_owned(),
         })
+    }
+
+    /// Returns the earliest violation of an invariant in a binary's run, and its step. A binary's panel has room to
+    /// explain one that no search has found, as in a link from the CLI.
+    pub fn first_violation(session: &Session) -> Option<(&Property, u64)> {
+        session.settings().binary_digest()?;
+        let violations = session.properties().iter().filter_map(|property| match property.status {
+            MonitorStatus::Triggered { step, .. } if property.is_violated() => Some((property, step)),
+            _ => None,
+        });
+        violations.min_by_key(|(_, step)| *step)
+    }
+
+    /// Describes the [first violation](Self::first_violation), for which it replays the run.
+    pub fn of_session(session: &Session, lang: Lang) -> Option<Self> {
+        let (property, step) = Self::first_violation(session)?;
+        let FailureReport { message, steps } = FailureReport::of_violation(session, property, lang)?;
+        let run = RunSpec { cursor: Some(step), ..session.spec_without_cursor() };
+        Some(Self { run, message, steps, property: property.id.to_owned() })
     }
 
     /// Returns whether a session has the failing run, simulated up to the violation.

@@ -1,5 +1,6 @@
 //! Describes the failure of a user's program, with the steps that led to it, for the page and the CLI alike.
 
+use faultscope_sim::{MonitorStatus, Property};
 use serde_json::{Value, json};
 
 use crate::analysis::fault_level::describe_failure;
@@ -21,16 +22,38 @@ pub struct FailureReport {
 impl FailureReport {
     /// Replays a run that violates the property `id`. There are no steps unless its variant is a coding task.
     pub fn new(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Self {
-        let FailureTrace { detail, mut steps } = trace(lab, id, shrunk, lang).unwrap_or_default();
-        let mut message = describe_failure(lab, id, shrunk, lang);
+        let trace = trace(lab, id, shrunk, lang).unwrap_or_default();
+        Self::from_trace(
+            describe_failure(lab, id, shrunk, lang),
+            trace,
+            &Aliases::of_run(lab, &shrunk.run),
+            lang,
+        )
+    }
+
+    fn from_trace(mut message: String, trace: FailureTrace, aliases: &Aliases, lang: Lang) -> Self {
+        let FailureTrace { detail, mut steps } = trace;
         if let Some(detail) = detail {
             message = message + if lang == Lang::En { "; " } else { "；" } + &detail;
         }
-        let aliases = Aliases::of_run(lab, &shrunk.run);
         for step in &mut steps {
             step.text = aliases.apply(&step.text);
         }
         Self { message: aliases.apply(&message), steps }
+    }
+
+    /// Describes the violation of an invariant by a session's program. Returns `None` if there is no program, or the
+    /// property is not such an invariant.
+    pub fn of_violation(session: &Session, property: &Property, lang: Lang) -> Option<Self> {
+        let task = session.variant().coding_task().filter(|_| property.is_violated())?;
+        let MonitorStatus::Triggered { step, evidence, .. } = &property.status else { return None };
+        let message = session.lab().describe_evidence(property.id, evidence, lang);
+        Some(Self::from_trace(
+            message,
+            (task.trace_failure)(session.run(), property, *step, lang),
+            &session.aliases(),
+            lang,
+        ))
     }
 
     /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.

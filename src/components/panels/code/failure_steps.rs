@@ -32,6 +32,22 @@ pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> 
     }
 }
 
+/// The displayed run's own failure, if it has one.
+#[component]
+pub(super) fn RunFailure(props: &PanelProps) -> Html {
+    let session = props.handle.read();
+    let violation =
+        Failure::first_violation(&session).map(|(_, step)| (session.spec_without_cursor().to_string(), step));
+    let failure = use_memo((violation, props.lang), |_| Failure::of_session(&session, props.lang));
+    let Some(failure) = &*failure else { return Html::default() };
+    html! {
+        <div class="run-failure">
+            <p class="found">{ failure.message.clone() }</p>
+            { view(failure, &session, props) }
+        </div>
+    }
+}
+
 /// Properties of [`FailureHistory`].
 #[derive(PartialEq, Properties)]
 struct FailureHistoryProps {
