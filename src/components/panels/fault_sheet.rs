@@ -267,12 +267,14 @@ fn RawActionForm(props: &FormProps) -> Html {
         })
     };
     let is_invalid = parse_error.is_some();
+    let help =
+        session.settings().binary_digest().map_or(strings::AS_TEXT_HELP, |_| strings::BINARY_ACTION_HELP);
     html! {
         <fieldset class={classes!("form", is_invalid.then_some("wrong"))}>
             <legend class="label">{ strings::AS_TEXT.get(lang) }</legend>
             <input class="field code" type="text" autocomplete="off" spellcheck="false" placeholder="delay.n1-n2.3.50000"
                 aria-label={strings::AS_TEXT.get(lang)} value={(*draft).clone()} {oninput} aria-invalid={is_invalid.then_some("true")} />
-            <p class="help" role={is_invalid.then_some("alert")}>{ parse_error.unwrap_or_else(|| strings::AS_TEXT_HELP.get(lang).to_owned()) }</p>
+            <p class="help" role={is_invalid.then_some("alert")}>{ parse_error.unwrap_or_else(|| help.get(lang).to_owned()) }</p>
             { apply_button(&session, parsed.ok(), lang, &props.on_intent) }
         </fieldset>
     }
@@ -281,7 +283,12 @@ fn RawActionForm(props: &FormProps) -> Html {
 /// Renders the apply button, the action in run spec syntax, and a warning if it is outside the fault model.
 fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let disabled = action.is_none();
-    let action_text = action.as_ref().map(ToString::to_string).unwrap_or_default();
+    // Beside a binary's ids, those of the run spec would seem to name other servers.
+    let action_text = action
+        .as_ref()
+        .filter(|_| session.settings().binary_digest().is_none())
+        .map(ToString::to_string)
+        .unwrap_or_default();
     let unassumed = action.as_ref().and_then(|action| fault_outside_model(session, action));
     let onclick = {
         let on_intent = on_intent.clone();

@@ -73,8 +73,9 @@ fn each_failure_names_the_node_the_step_and_a_remedy() {
         let file = temp_file("faulty.wasm", &modules::go(behavior));
         let summary =
             failure_of(&["run", "playground", "--node", &file, "--set", "servers=1", "--until", "2s"]);
-        let is_complete =
-            |line: &&str| ["n0 stopped", "at step", cause, remedy].iter().all(|part| line.contains(part));
+        let is_complete = |line: &&str| {
+            ["n0 stopped in “echo” at step", cause, remedy].iter().all(|part| line.contains(part))
+        };
         assert_eq!(summary.lines().filter(is_complete).count(), 1, "{summary}");
     }
 }

@@ -1,5 +1,6 @@
 //! The parts of the code panel that offer and describe a compiled program.
 
+use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::view::binary::{BUILD_COMMAND, format_size};
 use yew::prelude::*;
 
@@ -28,18 +29,20 @@ pub(super) fn offer(PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {
     }
 }
 
-/// Renders the running file's name, size and digest, and the buttons that replace it.
+/// Renders the running file's name, size and digest, and the buttons that configure or replace it.
 pub(super) fn summary(
     digest: &str,
     PanelProps { lang, on_intent, .. }: &PanelProps,
     back: Callback<MouseEvent>,
 ) -> Html {
+    let settings = on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Settings)));
     let title = binary_store::kept(digest)
         .map(|file| format!("{} · {}", file.name(), format_size(file.size() as u64)));
     html! {
         <>
             <b>{ title }</b>
             { binary_picker("text-btn", strings::BINARY_REPLACE.get(*lang), on_intent) }
+            <button type="button" class="text-btn" aria-haspopup="dialog" onclick={settings}>{ strings::SETTINGS.get(*lang) }</button>
             <button type="button" class="text-btn code-back" onclick={back}>{ strings::BINARY_BACK.get(*lang) }</button>
             <div class="code-binary">
                 <code>{ "SHA-256 " }{ digest }</code>

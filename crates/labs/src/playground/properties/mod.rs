@@ -164,8 +164,10 @@ fn no_errors((): &mut (), world: World<'_>, step: Step<'_>) -> Observation {
     };
     let Some(failure) = server.failure() else { return Observation::Held };
     let line = failure.line.map(|line| format!(" (node.js:{line})")).unwrap_or_default();
-    let location =
-        format!("{}{line}", server.call.handler(world.params().is_some_and(|it| it.program.is_binary())));
+    let is_binary = world.params().is_some_and(|it| it.program.is_binary());
+    // Maelstrom's libraries have a handler for each type of message.
+    let handler = server.call.message_type().filter(|_| is_binary);
+    let location = format!("{}{line}", handler.as_deref().unwrap_or(server.call.handler(is_binary)));
     Observation::violated(evidence::NoErrors {
         node: &id,
         location: &location,

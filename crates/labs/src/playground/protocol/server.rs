@@ -45,6 +45,13 @@ pub(in crate::playground) enum Call {
 }
 
 impl Call {
+    /// Returns the quoted `type` of the argument, if that is a message with one.
+    pub(in crate::playground) fn message_type(&self) -> Option<String> {
+        let (Self::OnMessage(_, body) | Self::Setup(body)) = self else { return None };
+        let body: serde_json::Value = serde_json::from_str(body).ok()?;
+        Some(format!("“{}”", abbreviate(body["type"].as_str()?, 40)))
+    }
+
     /// Returns the handler's name. A compiled program has none, so this names its kind of input.
     pub(in crate::playground) const fn handler(&self, is_binary: bool) -> &'static str {
         match (self, is_binary) {
