@@ -137,9 +137,10 @@ impl Step {
                 runner.run(Command::new(xtask).arg(self.name()))
             }
             Self::Lint => {
-                // `--all-targets` omits tests that do not run by default.
-                let targets = ["--all-targets", "--test", "browser"];
-                runner.run(cargo().arg("clippy").args(FOR_HOST).args(targets).args(DENY_WARNINGS))
+                // `--all-targets` omits tests that do not run by default, even if `--test` names them.
+                ["--all-targets", "--test=browser"].into_iter().try_for_each(|targets| {
+                    runner.run(cargo().arg("clippy").args(FOR_HOST).arg(targets).args(DENY_WARNINGS))
+                })
             }
             Self::Native => runner.run_tests(cargo_test().args(["--tests", "--no-fail-fast"])),
             Self::Tools => runner.run_tests(&mut tools::test_command()),
