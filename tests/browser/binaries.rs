@@ -97,7 +97,7 @@ fn search_can_be_stopped_and_a_rebuilt_file_keeps_the_faults() {
     drop_file(&mut page, "second.wasm", &modules::go(Behavior::Panic));
     wait_for_text(&mut page, ".code-source", "second.wasm");
     assert!(final_hash(&mut page).contains("@900000crash.n1"));
-    page.fast_forward_until("document.querySelector('.run-failure')?.textContent.includes('nil map')");
+    page.fast_forward_until("document.querySelector('.run-failure .code-steps button')");
     // The worker never receives the file, so its first request cannot end by itself.
     page.eval(
         "window.host = { ...faultscopeHost }, faultscopeHost.readBinary = () => new Promise(() => { window.isHeld = true; }),

@@ -9,6 +9,7 @@ use faultscope_framework::run::session::Session;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+use super::current_step;
 use crate::components::history_dialog::HistoryProps;
 use crate::components::panels::PanelProps;
 use crate::{lazy, strings};
@@ -42,7 +43,10 @@ pub(super) fn RunFailure(props: &PanelProps) -> Html {
     let Some(failure) = &*failure else { return Html::default() };
     html! {
         <div class="run-failure">
-            <p class="found">{ failure.message.clone() }</p>
+            // A program's error is shown with the current step.
+            if current_step::call(&session, props.lang).is_none_or(|call| call.error.is_none()) {
+                <p class="found">{ failure.message.clone() }</p>
+            }
             { view(failure, &session, props) }
         </div>
     }
