@@ -14,7 +14,7 @@ use super::harness::{Page, View, checks, is_exhaustive, serve};
 use super::lab_page::{current_step, open_at, spec_at_step, wait_for_lab};
 
 checks![
-    EveryLab(exports_match_cli_and_are_standalone),
+    SampleLabs(exports_match_cli_and_are_standalone),
     Once(handouts_download_from_the_share_sheet),
     Once(png_export_has_double_resolution),
     Once(share_sheet_imports_run_file),

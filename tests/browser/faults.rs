@@ -18,7 +18,7 @@ checks![
     Once(fault_tool_applies_to_next_click),
     SampleLabs(dragged_line_partitions_until_healed),
     Once(line_that_separates_no_nodes_shows_notice),
-    EveryLab(in_flight_message_can_be_inspected_and_dropped)
+    SampleLabs(in_flight_message_can_be_inspected_and_dropped)
 ];
 
 /// Selector of the inspector's crash button.

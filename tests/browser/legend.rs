@@ -12,7 +12,7 @@ use super::lab_page::{open_at, spec_at_step, text_content, wait_for_lesson_text,
 
 checks![
     EveryLab(symbol_key_describes_every_mark),
-    EveryLab(legend_lists_and_highlights_sent_messages),
+    SampleLabs(legend_lists_and_highlights_sent_messages),
     Once(lesson_references_highlight_their_targets),
     Once(log_table_follows_cursor)
 ];

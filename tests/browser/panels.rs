@@ -12,9 +12,9 @@ use super::lab_page::{
 checks![
     Once(resized_columns_survive_reload),
     Once(collapsed_state_survives_reload),
-    EveryLab(inspector_shows_changes_and_steps_by_node),
-    EveryLab(fired_rule_is_highlighted_and_navigable),
-    EveryLab(statistics_match_native)
+    SampleLabs(inspector_shows_changes_and_steps_by_node),
+    SampleLabs(fired_rule_is_highlighted_and_navigable),
+    SampleLabs(statistics_match_native)
 ];
 
 fn width_of(page: &mut Page, selector: &str) -> f64 {

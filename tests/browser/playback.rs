@@ -11,11 +11,11 @@ use super::lab_page::{
 };
 
 checks![
-    EveryLab(stepping_forward_and_back_restores_diagram),
+    SampleLabs(stepping_forward_and_back_restores_diagram),
     SampleLabs(playback_advances_until_paused),
     SampleLabs(playhead_follows_mouse_drag),
     Once(keys_change_speed),
-    EveryLab(runs_to_next_message_and_decision)
+    SampleLabs(runs_to_next_message_and_decision)
 ];
 
 /// Returns a mid-run step whose successor changes the diagram, by delivering a message after time has passed.

@@ -13,10 +13,10 @@ use super::lab_page::{
 
 checks![
     Once(random_seed_comes_from_browser_and_goes_into_url),
-    EveryLab(settings_are_validated_and_stored_in_url),
+    SampleLabs(settings_are_validated_and_stored_in_url),
     Once(browser_back_reverts_setting),
     Once(product_links_to_run_and_experiment),
-    EveryLab(every_variant_can_be_chosen),
+    SampleLabs(every_variant_can_be_chosen),
     SampleLabs(language_and_theme_apply_and_persist),
     Once(shortcut_help_opens_and_restores_focus),
     SampleLabs(shared_link_opens_same_run)

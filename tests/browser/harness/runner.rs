@@ -41,7 +41,7 @@ pub(crate) enum Scope {
     Once(fn()),
     /// A check whose outcome depends on the lab.
     EveryLab(fn(&'static Lab)),
-    /// A check of a lab-independent interaction. It runs on [`SAMPLE_LABS`], or on all in the exhaustive tier.
+    /// A check of an interaction that all labs share. It runs on [`SAMPLE_LABS`], or on all in the exhaustive tier.
     SampleLabs(fn(&'static Lab)),
 }
 

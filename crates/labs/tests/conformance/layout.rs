@@ -51,7 +51,7 @@ fn diagrams_are_legible(lab: &'static Lab) {
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         let last = session.len();
-        let intervals = by_tier(5, 60, 60);
+        let intervals = by_tier(5, 15, 60);
         for sample in 0..=intervals {
             session.seek_step(last * sample / intervals);
             let next_us = session.run().index().get(session.step() as usize).map(|entry| entry.at_us);
