@@ -21,14 +21,14 @@ use crate::{brotli, chunks, workspace};
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
-    ("home", &["home"], 200_000),
+    ("home", &["home"], 165_000),
     ("lab, first render", &["runs", "LAB"], 610_000),
-    ("lab with panels", &["runs", "panels", "LAB"], 750_000),
-    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 1_000_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 740_000),
+    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 845_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
-const EMBED_BUDGET_BYTES: usize = 15_000;
+const EMBED_BUDGET_BYTES: usize = 14_000;
 
 /// The role of a file in `dist/`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -193,8 +193,8 @@ mod tests {
 
     #[test]
     fn embed_has_separate_budget() {
-        assert!(format_embed_budget(9_000, 6_000).contains("within"));
-        assert!(format_embed_budget(9_000, 6_001).contains("OVER"));
+        assert!(format_embed_budget(8_000, 6_000).contains("within"));
+        assert!(format_embed_budget(8_000, 6_001).contains("OVER"));
         let kinds = ["index.html", "fault-scope.js", "posters/a.dark.svg", "faultscope.html"]
             .map(FileKind::from_name);
         assert_eq!(kinds, [FileKind::Site, FileKind::EmbedScript, FileKind::Poster, FileKind::SingleFile]);
