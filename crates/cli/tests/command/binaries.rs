@@ -59,6 +59,26 @@ fn a_link_needs_the_same_file() {
 }
 
 #[test]
+fn overrides_never_move_a_fault_to_another_kind_of_node() {
+    let file = temp_file("roles.wasm", &modules::go(Behavior::Echo));
+    let run = |spec, options: &[&'static str]| {
+        [&["run", spec, "--node", &file, "--format", "link"], options].concat()
+    };
+    let (server, service) = ("playground:broadcast;@900crash.n4", "playground:g-counter;@900crash.n4");
+    for spec in [server, service] {
+        assert!(stdout_of(&run(spec, &[])).contains("crash.n4"));
+    }
+    assert_rejected(&run(server, &["--variant", "g-counter"]), &["crash.n4", "but seq-kv with"]);
+    assert_rejected(&run(service, &["--set", "servers=5"]), &["n4 is seq-kv", "but not a service"]);
+    assert_rejected(&run(service, &["--set", "servers=2"]), &["n4 is seq-kv", "but lin-kv with"]);
+    assert_rejected(&run(service, &["--set", "servers=many"]), &["servers", "many"]);
+    // The binary of this link is not available.
+    let link = format!("playground:g-counter;code=wasm+{};@900crash.n4", "a".repeat(64));
+    assert_rejected(&["run", &link, "--set", "code=solution", "--set", "servers=4"], &["n4 is seq-kv"]);
+    assert!(stdout_of(&run(&link, &["--set", "code=starter"])).contains("crash.n4"));
+}
+
+#[test]
 fn each_failure_names_the_node_the_step_and_a_remedy() {
     for (behavior, cause, remedy) in [
         (Behavior::Panic, "nil map (main.go:42)", "build again"),

@@ -88,6 +88,20 @@ fn fault_of_a_server_never_moves_to_a_service() {
 }
 
 #[test]
+fn fault_in_another_branch_never_moves_to_a_service() {
+    let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
+    let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n4;t3"));
+    page.send(Intent::StartOver);
+    let faults = |page: &Page| -> Vec<String> {
+        let branches = page.session().saved_branches().into_iter();
+        branches.flat_map(|branch| branch.run.actions).map(|it| it.action.to_string()).collect()
+    };
+    assert_eq!(faults(&page), ["crash.n1", "crash.n4"]);
+    page.send(Intent::Variant("g-counter"));
+    assert_eq!(faults(&page), ["crash.n1"]);
+}
+
+#[test]
 fn long_run_loads_over_several_frames_and_can_be_interrupted() {
     let run = run_of(Behavior::Ticker);
     let mut page = Page::open(&run);
