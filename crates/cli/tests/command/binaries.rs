@@ -27,6 +27,9 @@ fn a_run_reaches_the_final_reads_by_default() {
     let partitioned = format!("{spec};@100000cut.n1.n2_n3_n4_n5;@9000000heal");
     assert!(failure_of(&["run", &partitioned]).contains("has not returned message"));
     assert!(stdout_of(&["why", &partitioned]).contains("is lost"));
+    assert!(
+        json_lines(&stdout_of(&["why", &partitioned, "--json"]))[0]["steps"].to_string().contains("is lost")
+    );
 }
 
 #[test]
