@@ -1,15 +1,18 @@
 //! Draws messages in flight: as pills with their payload while there are few, and otherwise as dots with one
-//! pill for each type. Requests are filled and responses hollow. A lost message ends in a cross that fades out.
+//! pill for each type. Requests are filled and responses hollow. A lost message ends in a cross that fades out, and
+//! is named if playback is paused at its loss.
 
 use faultscope_core::collections::{sort, sort_by_key};
-use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
+use faultscope_scene::{
+    ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style, unit_vector,
+};
 use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
 use super::partitions::PartitionShape;
 use super::pills::{ALL_FORMS, Flight, body_style};
 use super::route::Route;
 use crate::lab::Variant;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
+use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 use crate::lab::interaction::{Hotspot, Interaction};
 use crate::run::focus::Focus;
 use crate::run::session::node_name;
@@ -17,6 +20,8 @@ use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
+/// The number of distances from its cross at which the label of a lost message is tried.
+const LABEL_DISTANCES: u16 = 10;
 /// The largest number of messages drawn as pills, unless there are more types.
 const MAX_PILLS: usize = 8;
 /// The in-flight count above which messages have no trails.
@@ -33,9 +38,27 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    for lost in world.recently_dropped() {
-        draw_lost(diagram, lost, barriers);
+    let crosses =
+        world.recently_dropped().filter_map(|lost| Some((lost, draw_lost(diagram, lost, barriers)?)));
+    let crosses: Vec<(&DroppedMessage, Point)> = crosses.collect();
+    draw_in_flight(diagram, variant, focus, world, barriers);
+    // The label comes last, so that pausing moves no pill.
+    if let Some(&(lost, at)) = crosses.last()
+        && diagram.options.is_paused
+        && lost.lost_us == diagram.now_us()
+    {
+        let label = focus.message_style(variant, world, &lost.message, diagram.lang()).label;
+        label_lost(diagram, if label.is_empty() { lost.message.body.name() } else { &label }, at);
     }
+}
+
+fn draw_in_flight(
+    diagram: &mut Diagram<'_>,
+    variant: &dyn Variant,
+    focus: &Focus,
+    world: &World,
+    barriers: &[PartitionShape],
+) {
     let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
     if in_flight.len() > MAX_STYLED_MESSAGES {
         return draw_batched(diagram, &in_flight, barriers);
@@ -282,12 +305,13 @@ fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barri
     }
 }
 
-fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) {
+/// Draws the route and cross of a lost message until they have faded. Returns the position of the cross.
+fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) -> Option<Point> {
     let since_us = diagram.now_us().saturating_sub(lost.lost_us);
     if since_us >= FADE_US {
-        return;
+        return None;
     }
-    let Some(route) = Route::of_message(diagram, &lost.message) else { return };
+    let route = Route::of_message(diagram, &lost.message)?;
     let opacity = 1.0 - since_us as f32 / FADE_US as f32;
     let progress =
         stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);
@@ -299,6 +323,28 @@ fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Parti
     );
     let at = Rect::from_center(route.at(progress), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
     paint_cross(diagram.scene.pen(Layer::Labels, HitTarget::None).identify(Identity::EXACT), at, opacity);
+    Some(at)
+}
+
+/// Names a lost message at the free place nearest to its `cross`, with a line to it. Draws nothing if there is none.
+fn label_lost(diagram: &mut Diagram<'_>, name: &str, cross: Point) {
+    let text = strings::LOST_MESSAGE.fill(diagram.lang(), &[("message", name)]);
+    let font = font::CAPTION.bold().middle();
+    let (width, height) = (font.width_of(&text) + 8.0, 16.0);
+    let place = |index: u16| {
+        let outwards = unit_vector(f64::from(index % 8) / 8.0);
+        let to_edge = Point::new(outwards.x * width, outwards.y * height) * 0.5;
+        Rect::from_center(cross + to_edge + outwards * (12.0 * f64::from(index / 8 + 1)), width, height)
+    };
+    let is_free = |bounds: &Rect| diagram.is_free(*bounds) && !bounds.inflated(9.0).contains(cross);
+    let Some(bounds) = (0..8 * LABEL_DISTANCES).map(place).find(is_free) else { return };
+    diagram.occupied.push((bounds, None));
+    let nearest = Rect::from_center(cross, 0.0, 0.0).moved_into(bounds).center();
+    let outline = Style::stroke(ColorToken::Danger, 1.0);
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
+    pen.identify(Identity::EXACT).line(cross + cross.direction(nearest) * 7.0, nearest, outline);
+    pen.rect(bounds, 3.0, outline.with_fill(ColorToken::Sheet));
+    pen.text(bounds.center() + Point::new(0.0, 3.8), text, font, Style::fill(ColorToken::Danger));
 }
 
 /// Draws the cross at which a message was lost.
