@@ -8,11 +8,12 @@ use faultscope_controller::view::binary::{first_run, format_size, run_for_file};
 use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
 use faultscope_controller::view::efficiency::EfficiencyCheck;
 use faultscope_controller::view::import::{is_binary, validate_spec};
+use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::fault_level::CheckPlan;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Lab, code_setting};
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
@@ -73,6 +74,21 @@ fn binary_plays_when_opened_and_survives_a_change_of_challenge() {
     page.send(Intent::Setting("code", "solution".to_owned()));
     page.send(Intent::Variant("echo"));
     assert!(!page.url().contains("code="));
+}
+
+#[test]
+fn playback_stops_at_a_programs_failure_and_can_continue() {
+    let throws = code_setting::encode("export function onMessage(node) { node.missing(); }").unwrap();
+    let duplicates = "playground:unique-ids;@300000crash.n1;@400000restart.n1".to_owned();
+    for run in [run_of(Behavior::Panic), format!("playground:echo;code={throws}"), duplicates] {
+        let mut page = Page::open("playground:echo;t1");
+        page.send(Intent::ShowRun(run.clone()));
+        page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
+        let step = violations::lines(&page.session(), None, Lang::En)[0].step;
+        assert_eq!((page.session().step(), page.is_playing()), (step, false), "{run}");
+        page.key(" ");
+        page.wait_until(|page| page.session().step() > step);
+    }
 }
 
 #[test]
