@@ -233,6 +233,7 @@ impl Component for CodePanel {
                 { failure }
                 { action_list(&session, ctx.props()) }
                 { current_step::view(&session, lang) }
+                if contents.is_binary { { binary::details(&contents.text, lang) } }
             </section>
         }
     }
