@@ -190,7 +190,8 @@ impl Controller {
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
         let clip_end_us = self.upcoming_clip_end_us();
-        let watched_from = self.stops_at_failures().then(|| self.run.read().step());
+        let watched_from =
+            (self.player.is_continuous() && self.stops_at_failures()).then(|| self.run.read().step());
         let outcome = self
             .run
             .handle
@@ -215,7 +216,8 @@ impl Controller {
                 if let Some(notification) = self.take_notifications() {
                     self.notice = Some(notification.into());
                 }
-                if plays_next && self.run.read().step() <= self.run.read().boot_steps() {
+                let has_failed = self.stops_at_failures() && failure_after(&self.run.read(), 0).is_some();
+                if plays_next && !has_failed && self.run.read().step() <= self.run.read().boot_steps() {
                     self.play();
                 }
             }
@@ -237,7 +239,7 @@ impl Controller {
     fn stops_at_failures(&self) -> bool {
         let is_presented =
             self.environment.is_embedded || self.opening.is_some() || self.lesson.state.active().is_some();
-        self.player.is_continuous() && !is_presented && self.run.read().variant().coding_task().is_some()
+        !is_presented && self.run.read().variant().coding_task().is_some()
     }
 
     /// Takes the session's pending notifications and formats them as one message.

@@ -92,6 +92,17 @@ fn playback_stops_at_a_programs_failure_and_can_continue() {
 }
 
 #[test]
+fn program_that_fails_while_it_starts_does_not_play() {
+    let mut page = Page::open("playground:echo;t1");
+    page.send(Intent::ShowRun(format!(
+        "playground:echo;code={}",
+        code_setting::encode("export function (").unwrap()
+    )));
+    page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
+    assert!(!page.is_playing());
+}
+
+#[test]
 fn fault_of_a_server_never_moves_to_a_service() {
     let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
     let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n3;@900crash.n4"));
