@@ -3,9 +3,7 @@
 //! is named if playback is paused at its loss.
 
 use faultscope_core::collections::{sort, sort_by_key};
-use faultscope_scene::{
-    ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style, unit_vector,
-};
+use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
 use faultscope_sim::{Action, DeliveryOutcome, DroppedMessage, InFlightMessage, World};
 
 use super::partitions::PartitionShape;
@@ -20,8 +18,8 @@ use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
-/// The number of distances from its cross at which the label of a lost message is tried.
-const LABEL_DISTANCES: u16 = 10;
+/// The directions from its cross in which the label of a lost message may stand, the preferred one last.
+const LABEL_SIDES: [(i8, i8); 8] = [(-1, 1), (-1, -1), (1, 1), (1, -1), (0, 1), (0, -1), (-1, 0), (1, 0)];
 /// The largest number of messages drawn as pills, unless there are more types.
 const MAX_PILLS: usize = 8;
 /// The in-flight count above which messages have no trails.
@@ -326,24 +324,23 @@ fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Parti
     Some(at)
 }
 
-/// Names a lost message at the free place nearest to its `cross`, with a line to it. Draws nothing if there is none.
+/// Names a lost message beside its `cross`, if possible clear of the nodes. Draws nothing if it would cover a text.
 fn label_lost(diagram: &mut Diagram<'_>, name: &str, cross: Point) {
     let text = strings::LOST_MESSAGE.fill(diagram.lang(), &[("message", name)]);
     let font = font::CAPTION.bold().middle();
     let (width, height) = (font.width_of(&text) + 8.0, 16.0);
-    let place = |index: u16| {
-        let outwards = unit_vector(f64::from(index % 8) / 8.0);
-        let to_edge = Point::new(outwards.x * width, outwards.y * height) * 0.5;
-        Rect::from_center(cross + to_edge + outwards * (12.0 * f64::from(index / 8 + 1)), width, height)
-    };
-    let is_free = |bounds: &Rect| diagram.is_free(*bounds) && !bounds.inflated(9.0).contains(cross);
-    let Some(bounds) = (0..8 * LABEL_DISTANCES).map(place).find(is_free) else { return };
+    let mut best = None;
+    for (x, y) in LABEL_SIDES {
+        let offset = Point::new(f64::from(x) * (width / 2.0 + 8.0), f64::from(y) * (height / 2.0 + 8.0));
+        let bounds = Rect::from_center(cross + offset, width, height);
+        if diagram.is_free(bounds) || (best.is_none() && diagram.is_uncovered(bounds)) {
+            best = Some(bounds);
+        }
+    }
+    let Some(bounds) = best else { return };
     diagram.occupied.push((bounds, None));
-    let nearest = Rect::from_center(cross, 0.0, 0.0).moved_into(bounds).center();
-    let outline = Style::stroke(ColorToken::Danger, 1.0);
     let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
-    pen.identify(Identity::EXACT).line(cross + cross.direction(nearest) * 7.0, nearest, outline);
-    pen.rect(bounds, 3.0, outline.with_fill(ColorToken::Sheet));
+    pen.identify(Identity::EXACT).rect(bounds, 3.0, body_style(ColorToken::Danger, true));
     pen.text(bounds.center() + Point::new(0.0, 3.8), text, font, Style::fill(ColorToken::Danger));
 }
 
