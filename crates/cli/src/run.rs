@@ -9,6 +9,7 @@ use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::fault_level::CheckPlan;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::coding_task::FINAL_READS_US;
 use faultscope_framework::lab::i18n::{Lang, excerpt};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::lab::{Variant, code_setting, config_builder};
@@ -29,8 +30,6 @@ use crate::{program_file, progress, script, suggestions};
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
 /// The default time to keep running after the last action, in microseconds.
 const AFTER_ACTIONS_US: u64 = 1_000_000;
-/// The same under Maelstrom's conventions, where the final reads follow the last timeouts and 10 s of quiet.
-const FINAL_READS_US: u64 = 30_000_000;
 /// The latest end time allowed without `--until`: one hour.
 const MAX_IMPLICIT_UNTIL_US: u64 = 3_600_000_000;
 /// The number of steps sampled to predict when the step limit will be reached.

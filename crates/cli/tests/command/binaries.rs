@@ -33,6 +33,15 @@ fn a_run_reaches_the_final_reads_by_default() {
 }
 
 #[test]
+fn a_message_that_only_postpones_the_final_reads_is_no_cause() {
+    let spec = "playground:broadcast;conventions=maelstrom;@100000cut.n1.n2_n3_n4_n5;@900000heal";
+    let report = &json_lines(&stdout_of(&["why", spec, "--json"]))[0];
+    let kinds: Vec<_> =
+        report["causes"].as_array().unwrap().iter().map(|cause| &cause["parts"][0]["kind"]).collect();
+    assert_eq!(kinds, ["action"], "{report}");
+}
+
+#[test]
 fn the_go_librarys_log_of_messages_is_not_among_the_events() {
     let file = temp_file("logs.wasm", &modules::go(Behavior::LibraryLog));
     let export = |format| stdout_of(&["run", "playground", "--node", &file, "--format", format]);

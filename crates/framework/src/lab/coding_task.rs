@@ -12,6 +12,10 @@ use crate::lab::units::{format_seconds, format_time};
 use crate::lab::{Lab, Variant, code_setting};
 use crate::strings;
 
+/// The time within which a finite workload's final reads follow the last fault, in microseconds. It covers Maelstrom's
+/// timeouts and its 10 s of quiet.
+pub const FINAL_READS_US: u64 = 30_000_000;
+
 /// A programming exercise: its statement, starter program and reference solution.
 pub struct CodingTask {
     /// The lab that the task belongs to.
