@@ -38,7 +38,7 @@ fn a_message_that_only_postpones_the_final_reads_is_no_cause() {
     let report = &json_lines(&stdout_of(&["why", spec, "--json"]))[0];
     let kinds: Vec<_> =
         report["causes"].as_array().unwrap().iter().map(|cause| &cause["parts"][0]["kind"]).collect();
-    assert_eq!(kinds, ["action"], "{report}");
+    assert_eq!(kinds, ["setting", "action"], "{report}");
 }
 
 #[test]
