@@ -26,19 +26,19 @@ fn a_run_reaches_the_final_reads_by_default() {
     assert!(stdout_of(&["run", spec]).contains("\ndelivered: held"));
     let partitioned = format!("{spec};@100000cut.n1.n2_n3_n4_n5;@9000000heal");
     assert!(failure_of(&["run", &partitioned]).contains("has not returned message"));
-    assert!(stdout_of(&["why", &partitioned]).contains("is lost"));
-    assert!(
-        json_lines(&stdout_of(&["why", &partitioned, "--json"]))[0]["steps"].to_string().contains("is lost")
-    );
 }
 
 #[test]
-fn a_message_that_only_postpones_the_final_reads_is_no_cause() {
-    let spec = "playground:broadcast;conventions=maelstrom;@100000cut.n1.n2_n3_n4_n5;@900000heal";
+fn why_lists_the_lost_message_but_not_what_only_postpones_the_final_reads() {
+    let spec = "playground:broadcast;conventions=maelstrom;servers=2;clients=1;update_window=4;@1000cut.n1.n2;@900000heal";
+    assert!(stdout_of(&["why", spec]).contains("is lost"));
     let report = &json_lines(&stdout_of(&["why", spec, "--json"]))[0];
-    let kinds: Vec<_> =
-        report["causes"].as_array().unwrap().iter().map(|cause| &cause["parts"][0]["kind"]).collect();
-    assert_eq!(kinds, ["setting", "action"], "{report}");
+    assert!(report["steps"].to_string().contains("is lost"), "{report}");
+    let causes = report["causes"].to_string();
+    assert!(
+        causes.contains("partition") && causes.contains("“broadcast_ok”") && !causes.contains("“read"),
+        "{causes}"
+    );
 }
 
 #[test]
