@@ -22,8 +22,7 @@ use crate::{brotli, chunks, workspace};
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
     ("home", &["home"], 165_000),
-    // The target is 610,000, which is only just met. The size varies with the build directory, whose path the labs contain.
-    ("lab, first render", &["runs", "LAB"], 611_000),
+    ("lab, first render", &["runs", "LAB"], 610_000),
     ("lab with panels", &["runs", "panels", "LAB"], 740_000),
     ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 845_000),
 ];
