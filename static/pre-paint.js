@@ -10,8 +10,7 @@
     try {
       return localStorage.getItem(`faultscope.${key}`);
     } catch {
-      // Storage is unavailable in a sandbox or if disabled.
-      return null;
+      return null; // Storage is unavailable in a sandbox or if disabled.
     }
   };
   // When embedded, use the host page's settings instead of the user's stored preferences.
@@ -20,12 +19,10 @@
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
-  // See src/state/progress.rs.
-  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = '';
+  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = ''; // See src/state/progress.rs.
   if (isEmbedded) root.dataset.embed = params;
   if (parent !== window) root.dataset.framed = '';
-  // `story` is an alias.
-  const lesson = params.get('lesson') || params.get('story');
+  const lesson = params.get('lesson') || params.get('story'); // `story` is an alias.
   if (lesson) root.dataset.lesson = lesson;
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
 }

@@ -1,5 +1,4 @@
 //! Monitors that check properties of the global state after every step.
-#![expect(clippy::disallowed_macros, reason = "tests enable this crate's debug assertions")]
 
 use std::any::Any;
 use std::hash::Hasher;
