@@ -10,7 +10,8 @@ document.addEventListener('click', async (event) => {
     try {
       await navigator.clipboard.writeText(textarea.value);
     } catch {
-      document.execCommand('copy'); // The only option outside a secure context.
+      // The only option outside a secure context.
+      document.execCommand('copy');
     }
   }
 });
@@ -24,7 +25,8 @@ document.addEventListener('click', async (event) => {
   };
   const statusElement = () => document.getElementById('loading');
   const reportStartupError = (reason) => {
-    if (!statusElement()) return; // The running app has its own error screen.
+    // The running app has its own error screen.
+    if (!statusElement()) return;
     if (needsSingleFile()) {
       // Neither a local file nor a sandboxed iframe can load modules without CORS headers; the single-file build can start.
       location.replace(new URL('faultscope.html', document.baseURI).href + location.search + location.hash);

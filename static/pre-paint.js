@@ -10,7 +10,8 @@
     try {
       return localStorage.getItem(`faultscope.${key}`);
     } catch {
-      return null; // Storage is unavailable in a sandbox or if disabled.
+      // Storage is unavailable in a sandbox or if disabled.
+      return null;
     }
   };
   // When embedded, use the host page's settings instead of the user's stored preferences.
@@ -19,10 +20,12 @@
   root.lang = /^zh(?![a-z])/i.test(language) ? 'zh-CN' : 'en';
   const theme = preference('theme', 'theme');
   if (theme === 'light' || theme === 'dark') root.dataset.theme = theme;
-  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = ''; // See src/state/progress.rs.
+  // See src/state/progress.rs.
+  if (!isEmbedded && readStorage('whole') === 'yes') root.dataset.inspect = '';
   if (isEmbedded) root.dataset.embed = params;
   if (parent !== window) root.dataset.framed = '';
-  const lesson = params.get('lesson') || params.get('story'); // `story` is an alias.
+  // `story` is an alias.
+  const lesson = params.get('lesson') || params.get('story');
   if (lesson) root.dataset.lesson = lesson;
   root.dataset.start = location.hash.length > 1 ? 'run' : 'home';
 }

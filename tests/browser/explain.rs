@@ -7,7 +7,11 @@ use faultscope_labs::LABS;
 use super::harness::{Page, View, checks};
 use super::lab_page::{text_content, wait_for_lab, wait_for_step};
 
-checks![Once(explanation_links_each_cause_to_its_step), Once(explanation_survives_tab_switch_on_phone)];
+checks![
+    Once(explanation_links_each_cause_to_its_step),
+    Once(explanation_survives_tab_switch_on_phone),
+    Once(explanation_of_a_program_links_to_the_lost_message)
+];
 
 /// Opens a run that violates a property, with the cursor at its end.
 pub(crate) fn open_violating_run(view: View) -> Page {
@@ -62,5 +66,19 @@ fn explanation_survives_tab_switch_on_phone() {
     page.wait_for(&format!("{CAUSE_NUMBERS_JS}.length > 0"));
     page.tap("#tab-verdicts");
     page.wait_for("document.querySelector('.causes ol li')");
+    page.finish();
+}
+
+fn explanation_of_a_program_links_to_the_lost_message() {
+    let spec = "playground:broadcast;servers=2;conventions=maelstrom;@1000cut.n1.n2;@900000heal";
+    let mut session = faultscope_labs::open(spec).unwrap();
+    session.play_ahead(20_000_000, 100_000);
+    session.seek_step(session.len());
+    let mut page = Page::open(&format!("#{}", session.spec_at_cursor()), View::TALL);
+    wait_for_step(&mut page, session.len());
+    page.click(".verdict-list .bad .causes .context-action");
+    assert!(text_content(&mut page, ".causes ul li:nth-child(2)").ends_with("is lost"));
+    page.click(".causes ul li:nth-child(2) button");
+    page.wait_for("faultscope_scene_svg().includes('gossip lost')");
     page.finish();
 }

@@ -15,6 +15,7 @@ checks![
     Once(other_labs_load_neither_interpreter_nor_editor),
     Once(single_file_finds_a_bug),
     Once(history_is_drawn_beside_a_failure),
+    Once(search_continues_and_keeps_its_result_in_another_view),
 ];
 
 const LAB: &str = "playground";
@@ -154,6 +155,28 @@ fn single_file_finds_a_bug() {
     page.wait_for(
         "document.querySelector('.code-steps [aria-current]')?.textContent.includes('acknowledges')",
     );
+    page.finish();
+}
+
+fn search_continues_and_keeps_its_result_in_another_view() {
+    let mut page = open("broadcast");
+    // The search cannot end before the panel is gone.
+    page.eval(
+        "Worker.prototype.postMessage = new Proxy(Worker.prototype.postMessage, {
+            apply: (post, worker, args) => { (window.held ??= Promise.withResolvers()).promise.then(() => post.apply(worker, args)); },
+        }), true",
+    );
+    page.click(".code-find");
+    for is_held in [true, false] {
+        page.click(".view-switch [data-view=play]");
+        page.wait_for("!document.querySelector('.code-panel')");
+        if is_held {
+            page.eval("held.resolve(), true");
+        }
+        page.click(".view-switch [data-view=inspect]");
+        assert!(text_content(&mut page, ".bug-search .found").contains("has not returned message"));
+        assert_eq!(page.eval("document.querySelectorAll('.bug-search .pass').length"), 1);
+    }
     page.finish();
 }
 

@@ -30,7 +30,7 @@ pub(crate) fn run(is_single_file: bool) -> Result<()> {
 
 /// Builds the release site, replacing `dist/` only once the build is complete.
 pub(crate) fn build() -> Result<()> {
-    let app = console::with_progress("compiling the page", "3 to 4 min after a change", || {
+    let app = console::with_progress("compiling the page", "6 min after a change", || {
         CompiledApp::compile(BuildMode::Release, || ())
     })?;
     let generated = console::with_progress("listing the labs with the CLI", "1 min after a change", || {

@@ -51,7 +51,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     // The generated content needs a native build of the labs. That starts in the gaps of the page's build, and ends
     // while the page is already being served.
     let build_page = |generated: Option<&GeneratedContent>| {
-        with_progress("building the page", "3 min at first, seconds after a change", || {
+        with_progress("building the page", "5 min at first, seconds after a change", || {
             let (sender, cli) = channel();
             let app = CompiledApp::compile(mode, || {
                 // Sending fails only if the page did not build, and then the CLI is not needed.
@@ -65,7 +65,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         |app: &CompiledApp, cli: Receiver<Result<Cli>>, published: &mut Option<GeneratedContent>| {
             with_progress(
                 "building the course, glossary, search index, posters and playground",
-                "2 min at first",
+                "3 min at first",
                 || {
                     let generated =
                         Some(GeneratedContent::load(&cli.recv().context("building the CLI panicked")??)?);

@@ -120,7 +120,7 @@ impl LevelReport {
             short.settings.retain(|(key, _)| key != code_setting::KEY);
             writeln!(out, "  replay: faultscope run '{short}' --node {file}")?;
             if code_setting::binary_of(run).is_some() {
-                writeln!(out, "  messages and standard error: add --format events")?;
+                writeln!(out, "  messages and standard error: add --format events, whose ids count from n1")?;
             }
             if *property == linearizability::STRINGS.id {
                 writeln!(out, "  explain: faultscope history --run '{short}' --node {file}")?;

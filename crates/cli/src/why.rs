@@ -5,8 +5,8 @@ use std::io::Write;
 use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
-use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::analysis::verdict;
+use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::property_kind_name;
@@ -112,9 +112,7 @@ fn write_report(
         "{title}{step_label}: {}",
         search.session().aliases().apply(&search.describe_violation(lang))
     )?;
-    let property = search.session().properties().iter().find(|property| property.id == id);
-    let report = property.and_then(|property| FailureReport::of_violation(search.session(), property, lang));
-    for step in report.iter().flat_map(|report| &report.steps) {
+    for step in search.traced_steps(lang) {
         writeln!(out, "   [{}] {}", step.number, step.label())?;
     }
     for (number, cause) in (1..).zip(&explanation.causes) {
@@ -134,7 +132,7 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         (property_kind_name(property.kind), search.verdict().name(property.kind))
     });
     let causes = explanation.causes.iter().map(|cause| cause_json(search, cause, lang));
-    json!({
+    let mut report = json!({
         "property": search.property(),
         "mode": kind,
         "verdict": verdict,
@@ -144,7 +142,11 @@ fn report_json(search: &CauseSearch, explanation: &Explanation, lang: Lang) -> V
         "causes": causes.collect::<Vec<_>>(),
         "replays": explanation.replays,
         "complete": !explanation.hit_replay_limit,
-    })
+    });
+    if search.session().variant().coding_task().is_some() {
+        report["steps"] = search.traced_steps(lang).iter().map(TracedStep::to_json).collect();
+    }
+    report
 }
 
 /// Serialises a cause together with the counterfactual run, so that the user can verify it.

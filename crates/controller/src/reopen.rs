@@ -41,16 +41,13 @@ pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, Ope
     open_lenient(RunSpec { seed, ..base_spec(session) }, None)
 }
 
-/// Opens the successor of `old`. Services are numbered after the servers, so an id may now belong to another kind of
-/// node; the actions that name such an id are omitted too.
+/// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
 fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
     let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
-    let service =
-        |session: &Session, id| session.run().config().is_service(id).then(|| session.aliases().get(id));
+    let (before, after) = (old.services(), session.services());
     let mut spec = base_spec(&session);
     spec.actions.retain(|scheduled| {
-        let applies =
-            scheduled.action.nodes().into_iter().all(|id| service(old, id) == service(&session, id));
+        let applies = before.changed_node(&after, &scheduled.action).is_none();
         omitted.extend((!applies).then(|| scheduled.action.to_string()));
         applies
     });

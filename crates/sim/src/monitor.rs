@@ -1,4 +1,5 @@
 //! Monitors that check properties of the global state after every step.
+#![expect(clippy::disallowed_macros, reason = "tests enable this crate's debug assertions")]
 
 use std::any::Any;
 use std::hash::Hasher;

@@ -7,6 +7,8 @@ mod draft;
 mod failure_steps;
 mod task;
 
+use std::rc::Rc;
+
 use self::check::{Check, Progress};
 use self::draft::Draft;
 pub(crate) use self::draft::set_draft_owner;
@@ -22,7 +24,6 @@ use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
-use serde_json::Value;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
@@ -62,8 +63,8 @@ pub(crate) enum Msg {
     ToggleSearch,
     /// Starts measuring the program's efficiency.
     Measure,
-    /// The sequence number of a check, and the worker's response to one of its requests.
-    Checked(u32, Result<Value, String>),
+    /// The latest check has made progress, or has ended.
+    Checked,
 }
 
 /// The editor panel.
@@ -71,9 +72,6 @@ pub(crate) struct CodePanel {
     parent: NodeRef,
     editor: Option<Editor>,
     on_input: Closure<dyn Fn(Option<String>)>,
-    /// The latest check, and the variant and text that it checks.
-    check: Option<(Check, &'static str, String)>,
-    check_number: u32,
     is_too_large: bool,
 }
 
@@ -117,6 +115,11 @@ impl EditorContents {
             text,
         })
     }
+
+    /// Returns the latest check, if it is of this program.
+    fn check(&self) -> Option<Rc<Check>> {
+        Check::of(self.draft.0, &self.text)
+    }
 }
 
 /// Returns the program that the editor shows for a run, if it has one, and records it as the user's own.
@@ -131,17 +134,11 @@ impl Component for CodePanel {
     type Properties = PanelProps;
 
     fn create(ctx: &Context<Self>) -> Self {
+        check::observe(ctx.link().callback(|()| Msg::Checked));
         let link = ctx.link().clone();
         let on_input =
             Closure::new(move |text: Option<String>| link.send_message(text.map_or(Msg::Run, Msg::Edited)));
-        Self {
-            parent: NodeRef::default(),
-            editor: None,
-            on_input,
-            check: None,
-            check_number: 0,
-            is_too_large: false,
-        }
+        Self { parent: NodeRef::default(), editor: None, on_input, is_too_large: false }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -175,34 +172,21 @@ impl Component for CodePanel {
                     own.unwrap_or_else(|| code_setting::STARTER.to_owned()),
                 ));
             }
-            Msg::ToggleSearch if self.shown_check(&contents).is_some_and(Check::is_running) => {
-                self.check.iter_mut().for_each(|(check, ..)| check.stop());
-            }
-            Msg::ToggleSearch => {
-                let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
-                self.start_check(ctx, contents, &|run| Progress::Bugs(BugSearch::new(run, plan)));
-            }
+            Msg::ToggleSearch => match contents.check().filter(|check| check.is_running()) {
+                Some(check) => check.stop(),
+                None => {
+                    let plan = CheckPlan::new(handle.read().variant(), handle.read().settings());
+                    self.start_check(ctx, contents, &|run| Progress::Bugs(BugSearch::new(run, plan)));
+                }
+            },
             Msg::Measure => {
                 self.start_check(ctx, contents, &|run| Progress::Efficiency(EfficiencyCheck::new(run)));
             }
-            Msg::Checked(number, _)
-                if number != self.check_number
-                    || !self.shown_check(&contents).is_some_and(Check::is_running) =>
-            {
-                return false;
-            }
-            Msg::Checked(_, response) => {
-                if let Some((check, ..)) = &mut self.check {
-                    check.record(response);
-                }
-                self.continue_check(ctx);
-                let finished = self.shown_check(&contents).filter(|check| !check.is_running());
-                if let Some(failure) = finished.and_then(Check::failure) {
+            Msg::Checked => {
+                let Some(check) = contents.check().filter(|check| !check.is_running()) else { return true };
+                if let Some(failure) = check.failure() {
                     show(&failure.run);
-                } else if finished.is_some()
-                    && !contents.is_running
-                    && self.set_own_program(&mut spec, &contents.text)
-                {
+                } else if !contents.is_running && self.set_own_program(&mut spec, &contents.text) {
                     // Replace the failure of the previous program with a run of this one, under the same faults.
                     show(&spec);
                 }
@@ -215,15 +199,13 @@ impl Component for CodePanel {
         let PanelProps { handle, lang, on_intent, .. } = ctx.props();
         let (session, lang) = (handle.read(), *lang);
         let Some(contents) = EditorContents::new(&session) else { return Html::default() };
-        let check = self.shown_check(&contents);
+        let check = contents.check();
+        let check = check.as_deref();
         let search_label =
             if check.is_some_and(Check::is_running) { strings::CODE_STOP } else { strings::CODE_FIND_BUG };
         let action_count = session.run().actions().len().to_string();
-        let failure = match check {
-            Some(check) => check
-                .failure()
-                .map(|failure| failure_steps::view(failure, &session, ctx.props()))
-                .unwrap_or_default(),
+        let failure = match check.and_then(Check::failure) {
+            Some(failure) => failure_steps::view(&failure, &session, ctx.props()),
             None => html! { <failure_steps::RunFailure ..ctx.props().clone() /> },
         };
         let clear = on_intent.reform(|_: MouseEvent| Intent::StartOver);
@@ -251,6 +233,7 @@ impl Component for CodePanel {
                 { failure }
                 { action_list(&session, ctx.props()) }
                 { current_step::view(&session, lang) }
+                if contents.is_binary { { binary::details(&contents.text, lang) } }
             </section>
         }
     }
@@ -261,10 +244,6 @@ impl Component for CodePanel {
         else {
             return;
         };
-        if self.shown_check(&contents).is_none() {
-            // The result would be about a program that is no longer shown.
-            self.check.take_if(|(check, ..)| check.is_running());
-        }
         if contents.is_binary {
             return;
         }
@@ -291,12 +270,6 @@ impl CodePanel {
         value.map(|value| code_setting::set(spec, value)).is_some()
     }
 
-    /// Returns the latest check if it is about the program in the editor.
-    fn shown_check(&self, contents: &EditorContents) -> Option<&Check> {
-        let (check, variant, text) = self.check.as_ref()?;
-        (*variant == contents.draft.0 && *text == contents.text).then_some(check)
-    }
-
     /// Starts a check of the program in the editor, given the function that creates it from a run spec.
     fn start_check(
         &mut self,
@@ -307,16 +280,7 @@ impl CodePanel {
         let mut spec =
             RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
         if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text) {
-            self.check_number += 1;
-            self.check = Some((Check::start(new(spec.to_string())), contents.draft.0, contents.text));
-            self.continue_check(ctx);
-        }
-    }
-
-    fn continue_check(&mut self, ctx: &Context<Self>) {
-        let (number, lang) = (self.check_number, ctx.props().lang);
-        if let Some(response) = self.check.as_mut().and_then(|(check, ..)| check.send_next(lang)) {
-            ctx.link().send_future(async move { Msg::Checked(number, response.await) });
+            Check::start((contents.draft.0, contents.text), new(spec.to_string()), ctx.props().lang);
         }
     }
 }

@@ -18,7 +18,7 @@ use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
 use crate::components::icons::icon;
-use crate::platform::{focus, route, storage};
+use crate::platform::{focus, route, storage, styles};
 use crate::strings;
 
 const STORAGE_KEY: &str = "faultscope.drafts";
@@ -78,6 +78,7 @@ impl Editor {
 /// The recorder, which takes the place of the lesson panel.
 #[component]
 pub(crate) fn Recorder(props: &PanelProps) -> Html {
+    styles::adopt("recorder", include_str!("../../../static/recorder.css"));
     let (session, lang) = (props.handle.read(), props.lang);
     let editor = Editor { lab: session.lab().id, before_deletion: use_state(|| None) };
     let draft = editor.draft();

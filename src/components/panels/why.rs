@@ -10,6 +10,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::worker::request::Request;
+use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
@@ -41,8 +42,15 @@ enum Status {
     Ready,
     /// In progress, with the number of replays so far.
     Running(u64),
-    /// Finished, with each cause's step and description, and a summary of the evidence.
-    Done(Vec<(u64, String)>, String),
+    /// Finished.
+    Done {
+        /// The steps that led to the failure, if it is that of a user's program.
+        steps: Vec<TracedStep>,
+        /// Each cause's step and description.
+        causes: Vec<(u64, String)>,
+        /// A summary of the evidence.
+        summary: String,
+    },
     /// Failed with this message.
     Failed(String),
 }
@@ -102,6 +110,7 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
     };
     html! {
         <div class="why causes">
+            if let Status::Done { steps, .. } = &*status { { traced_steps(steps, lang, &on_intent) } }
             { match &*status {
                 Status::Ready => html! {
                     <button type="button" class="context-action" onclick={start}>{ strings::WHY.get(lang) }</button>
@@ -110,17 +119,31 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
                     <button type="button" class="context-action" onclick={cancel}>{ strings::WHY_STOP.get(lang) }</button>
                 },
                 // If no change to this run prevents the violation, another variant might.
-                Status::Done(causes, _) if causes.is_empty() => {
+                Status::Done { causes, .. } if causes.is_empty() => {
                     let compare = (strings::COMPARE_VARIANTS, Intent::Overlay(Some(Overlay::Compare)));
                     notice::action_buttons(&[compare], "context-action", lang, &on_intent)
                 }
-                Status::Done(causes, _) => html! {
+                Status::Done { causes, .. } => html! {
                     <ol>{ for causes.iter().map(|(step, description)| cause_item(*step, &props.handle.read().with_node_names(description, lang), causes, &on_intent)) }</ol>
                 },
                 Status::Failed(_) => Html::default(),
             } }
             <p class="description" role="status">{ status_text(&status, lang) }</p>
         </div>
+    }
+}
+
+/// Renders the steps that led to a program's failure, each of which moves the cursor there.
+fn traced_steps(steps: &[TracedStep], lang: Lang, on_intent: &Callback<Intent>) -> Html {
+    let item = |step: &TracedStep| {
+        let number = step.number;
+        let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(number));
+        html! { <li><button type="button" {onclick}>{ step.label() }</button></li> }
+    };
+    html! {
+        if !steps.is_empty() {
+            <ul aria-label={strings::CODE_FAILURE_STEPS.get(lang)}>{ for steps.iter().map(item) }</ul>
+        }
     }
 }
 
@@ -142,7 +165,7 @@ fn status_text(status: &Status, lang: Lang) -> String {
     match status {
         Status::Ready => String::new(),
         Status::Running(count) => strings::WHY_PROGRESS.fill(lang, &[("count", &count.to_string())]),
-        Status::Done(_, summary) => summary.clone(),
+        Status::Done { summary, .. } => summary.clone(),
         Status::Failed(reason) => reason.clone(),
     }
 }
@@ -164,7 +187,10 @@ async fn run_analysis(
             Ok(response) if response["causes"].is_array() => {
                 let causes = parse_causes(&response);
                 on_intent.emit(Intent::MarkSteps(cause_steps(&causes)));
-                let done = Status::Done(causes, response["proof"].as_str().unwrap_or_default().to_owned());
+                let steps =
+                    response["steps"].as_array().into_iter().flatten().filter_map(TracedStep::from_json);
+                let summary = response["proof"].as_str().unwrap_or_default().to_owned();
+                let done = Status::Done { steps: steps.collect(), causes, summary };
                 CACHE.with_borrow_mut(|cache| cache.push((query.clone(), done.clone())));
                 return status.set(done);
             }

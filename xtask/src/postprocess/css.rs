@@ -30,7 +30,7 @@ pub(crate) fn bundle(site: &Path, page: &str) -> Result<String> {
     Ok(page)
 }
 
-/// Removes comments and insignificant whitespace. Spaces around `:`, `+` and `-` are kept because they can
+/// Removes comments and insignificant whitespace. Spaces before `:` and around `+` and `-` are kept because they can
 /// matter in selectors and `calc()`.
 fn minify(sheet: &str) -> String {
     let mut out = String::with_capacity(sheet.len());
@@ -82,7 +82,7 @@ fn skip_comment(chars: &mut impl Iterator<Item = char>) {
 
 /// Appends a space, unless the output is empty or already ends with a space or delimiter.
 fn push_space(out: &mut String) {
-    if !out.ends_with([' ', '{', '}', ';', ',', '>']) && !out.is_empty() {
+    if !out.ends_with([' ', '{', '}', ';', ',', '>', ':']) && !out.is_empty() {
         out.push(' ');
     }
 }
@@ -102,12 +102,12 @@ mod tests {
         for (sheet, expected) in [
             (
                 "a { color : red ; }\n\n/* b */\n.c > d,\n e { top: calc(1px + 2px) }\n",
-                "a{color : red}.c>d,e{top: calc(1px + 2px)}",
+                "a{color :red}.c>d,e{top:calc(1px + 2px)}",
             ),
-            ("a :hover { x: \"  /* kept */ ; \" }", "a :hover{x: \"  /* kept */ ; \"}"),
-            ("a::before { content: '\\'  }' }", "a::before{content: '\\'  }'}"),
-            ("a/**/b { c: d }", "a b{c: d}"),
-            ("@media (max-width: 3px) { a { b: c; d: e; } }", "@media (max-width: 3px){a{b: c;d: e}}"),
+            ("a :hover { x: \"  /* kept */ ; \" }", "a :hover{x:\"  /* kept */ ; \"}"),
+            ("a::before { content: '\\'  }' }", "a::before{content:'\\'  }'}"),
+            ("a/**/b { c: d }", "a b{c:d}"),
+            ("@media (max-width: 3px) { a { b: c; d: e; } }", "@media (max-width:3px){a{b:c;d:e}}"),
         ] {
             assert_eq!(minify(sheet), expected);
         }
@@ -127,7 +127,7 @@ mod tests {
                 "<link rel=\"icon\" href=\"./i\">\n<link rel=\"stylesheet\" href=\"./{FILE_NAME}\">\n</head>"
             )
         );
-        assert_eq!(fs::read_to_string(site.join(FILE_NAME)).unwrap(), "b{c: d}a{c: d}");
+        assert_eq!(fs::read_to_string(site.join(FILE_NAME)).unwrap(), "b{c:d}a{c:d}");
         assert_eq!(fs::read_dir(&site).unwrap().count(), 1, "the input files should be removed");
         assert!(bundle(&site, "<p>").is_err());
         fs::remove_dir_all(&site).unwrap();

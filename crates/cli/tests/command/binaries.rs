@@ -26,7 +26,19 @@ fn a_run_reaches_the_final_reads_by_default() {
     assert!(stdout_of(&["run", spec]).contains("\ndelivered: held"));
     let partitioned = format!("{spec};@100000cut.n1.n2_n3_n4_n5;@9000000heal");
     assert!(failure_of(&["run", &partitioned]).contains("has not returned message"));
-    assert!(stdout_of(&["why", &partitioned]).contains("is lost"));
+}
+
+#[test]
+fn why_lists_the_lost_message_but_not_what_only_postpones_the_final_reads() {
+    let spec = "playground:broadcast;conventions=maelstrom;servers=2;clients=1;update_window=4;@1000cut.n1.n2;@900000heal";
+    assert!(stdout_of(&["why", spec]).contains("is lost"));
+    let report = &json_lines(&stdout_of(&["why", spec, "--json"]))[0];
+    assert!(report["steps"].to_string().contains("is lost"), "{report}");
+    let causes = report["causes"].to_string();
+    assert!(
+        causes.contains("partition") && causes.contains("“broadcast_ok”") && !causes.contains("“read"),
+        "{causes}"
+    );
 }
 
 #[test]
@@ -56,6 +68,26 @@ fn a_link_needs_the_same_file() {
         stdout_of(&["run", link, "--node", &other, "--set", "code=starter", "--format", "link"]).trim(),
         link
     );
+}
+
+#[test]
+fn overrides_never_move_a_fault_to_another_kind_of_node() {
+    let file = temp_file("roles.wasm", &modules::go(Behavior::Echo));
+    let run = |spec, options: &[&'static str]| {
+        [&["run", spec, "--node", &file, "--format", "link"], options].concat()
+    };
+    let (server, service) = ("playground:broadcast;@900crash.n4", "playground:g-counter;@900crash.n4");
+    for spec in [server, service] {
+        assert!(stdout_of(&run(spec, &[])).contains("crash.n4"));
+    }
+    assert_rejected(&run(server, &["--variant", "g-counter"]), &["crash.n4", "but seq-kv with"]);
+    assert_rejected(&run(service, &["--set", "servers=5"]), &["n4 is seq-kv", "but not a service"]);
+    assert_rejected(&run(service, &["--set", "servers=2"]), &["n4 is seq-kv", "but lin-kv with"]);
+    assert_rejected(&run(service, &["--set", "servers=many"]), &["servers", "many"]);
+    // The binary of this link is not available.
+    let link = format!("playground:g-counter;code=wasm+{};@900crash.n4", "a".repeat(64));
+    assert_rejected(&["run", &link, "--set", "code=solution", "--set", "servers=4"], &["n4 is seq-kv"]);
+    assert!(stdout_of(&run(&link, &["--set", "code=starter"])).contains("crash.n4"));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
+use faultscope_sim::MonitorStatus;
 
 use super::Controller;
 use super::publish::Cause;
@@ -189,6 +190,8 @@ impl Controller {
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
         let clip_end_us = self.upcoming_clip_end_us();
+        let watched_from =
+            (self.player.is_continuous() && self.stops_at_failures()).then(|| self.run.read().step());
         let outcome = self
             .run
             .handle
@@ -197,6 +200,12 @@ impl Controller {
             && (outcome == TickOutcome::RunEnded || self.run.read().now_us() >= end_us)
         {
             return self.on_clip_end(end_us);
+        }
+        if let Some(step) = watched_from.and_then(|from| failure_after(&self.run.read(), from)) {
+            self.run.edit(|session| session.seek_step(step));
+            self.player.stop();
+            self.announce_summary();
+            return TickOutcome::ReachedTarget;
         }
         match outcome {
             TickOutcome::NotFound => self.on_search_end(false),
@@ -207,7 +216,8 @@ impl Controller {
                 if let Some(notification) = self.take_notifications() {
                     self.notice = Some(notification.into());
                 }
-                if plays_next && self.run.read().step() <= self.run.read().boot_steps() {
+                let has_failed = self.stops_at_failures() && failure_after(&self.run.read(), 0).is_some();
+                if plays_next && !has_failed && self.run.read().step() <= self.run.read().boot_steps() {
                     self.play();
                 }
             }
@@ -224,6 +234,14 @@ impl Controller {
         outcome
     }
 
+    /// Returns whether playback should stop where an invariant is violated, as a debugger does. That is so for a user's
+    /// program, but not for a run that is being presented.
+    fn stops_at_failures(&self) -> bool {
+        let is_presented =
+            self.environment.is_embedded || self.opening.is_some() || self.lesson.state.active().is_some();
+        !is_presented && self.run.read().variant().coding_task().is_some()
+    }
+
     /// Takes the session's pending notifications and formats them as one message.
     pub(super) fn take_notifications(&self) -> Option<String> {
         let events = self.run.handle.write(Session::drain_events);
@@ -238,4 +256,13 @@ impl Controller {
     fn announce_summary(&mut self) {
         self.live_region.announce_summary(&self.run.read(), self.environment.lang);
     }
+}
+
+/// Returns the first step after `from`, and up to the cursor, that violates an invariant.
+fn failure_after(session: &Session, from: u64) -> Option<u64> {
+    let steps = session.properties().iter().filter_map(|property| match property.status {
+        MonitorStatus::Triggered { step, .. } if property.is_violated() => Some(step),
+        _ => None,
+    });
+    steps.filter(|step| (from + 1..=session.step()).contains(step)).min()
 }

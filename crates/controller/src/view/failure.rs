@@ -23,14 +23,10 @@ pub struct Failure {
 impl Failure {
     /// Reads the field `failure` of the worker's response. Returns `None` if there was no failure.
     pub fn from_json(json: &Value) -> Option<Self> {
-        let step = |step: &Value| {
-            let (number, at_us) = (step["step"].as_u64()?, step["at_us"].as_u64()?);
-            Some(TracedStep { number, at_us, text: step["text"].as_str()?.to_owned() })
-        };
         Some(Self {
             run: json["run"].as_str()?.parse().ok()?,
             message: json["message"].as_str()?.to_owned(),
-            steps: json["steps"].as_array()?.iter().filter_map(step).collect(),
+            steps: json["steps"].as_array()?.iter().filter_map(TracedStep::from_json).collect(),
             property: json["property"].as_str()?.to_owned(),
         })
     }

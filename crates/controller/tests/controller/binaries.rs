@@ -8,11 +8,12 @@ use faultscope_controller::view::binary::{first_run, format_size, run_for_file};
 use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
 use faultscope_controller::view::efficiency::EfficiencyCheck;
 use faultscope_controller::view::import::{is_binary, validate_spec};
+use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::fault_level::CheckPlan;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{Lab, code_setting};
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
@@ -76,6 +77,32 @@ fn binary_plays_when_opened_and_survives_a_change_of_challenge() {
 }
 
 #[test]
+fn playback_stops_at_a_programs_failure_and_can_continue() {
+    let throws = code_setting::encode("export function onMessage(node) { node.missing(); }").unwrap();
+    let duplicates = "playground:unique-ids;@300000crash.n1;@400000restart.n1".to_owned();
+    for run in [run_of(Behavior::Panic), format!("playground:echo;code={throws}"), duplicates] {
+        let mut page = Page::open("playground:echo;t1");
+        page.send(Intent::ShowRun(run.clone()));
+        page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
+        let step = violations::lines(&page.session(), None, Lang::En)[0].step;
+        assert_eq!((page.session().step(), page.is_playing()), (step, false), "{run}");
+        page.key(" ");
+        page.wait_until(|page| page.session().step() > step);
+    }
+}
+
+#[test]
+fn program_that_fails_while_it_starts_does_not_play() {
+    let mut page = Page::open("playground:echo;t1");
+    page.send(Intent::ShowRun(format!(
+        "playground:echo;code={}",
+        code_setting::encode("export function (").unwrap()
+    )));
+    page.wait_until(|page| !violations::lines(&page.session(), None, Lang::En).is_empty());
+    assert!(!page.is_playing());
+}
+
+#[test]
 fn fault_of_a_server_never_moves_to_a_service() {
     let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
     let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n3;@900crash.n4"));
@@ -84,6 +111,20 @@ fn fault_of_a_server_never_moves_to_a_service() {
     page.send(Intent::Variant("g-counter"));
     assert_eq!(faults(&page), ["crash.n1", "crash.n3"]);
     page.send(Intent::Setting("servers", "2".to_owned()));
+    assert_eq!(faults(&page), ["crash.n1"]);
+}
+
+#[test]
+fn fault_in_another_branch_never_moves_to_a_service() {
+    let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
+    let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n4;t3"));
+    page.send(Intent::StartOver);
+    let faults = |page: &Page| -> Vec<String> {
+        let branches = page.session().saved_branches().into_iter();
+        branches.flat_map(|branch| branch.run.actions).map(|it| it.action.to_string()).collect()
+    };
+    assert_eq!(faults(&page), ["crash.n1", "crash.n4"]);
+    page.send(Intent::Variant("g-counter"));
     assert_eq!(faults(&page), ["crash.n1"]);
 }
 

@@ -22,9 +22,11 @@ use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
+use crate::analysis::fault_level::CheckPlan;
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
 use crate::lab::code_setting;
+use crate::lab::coding_task::FINAL_READS_US;
 use crate::lab::config_builder::validate_actions;
 use crate::lab::schema::{Setting, SettingKind};
 use crate::lab::{Correctness, Lab, Variant, liveness_timeout_us};
@@ -422,9 +424,20 @@ impl CauseSearch {
         }
         let may_fail =
             |verdict| matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. });
-        let is_prevented =
-            !may_fail(verdict) && !may_fail(verdict_at(self.until_us.saturating_add(DELAY_WINDOW_US))?);
+        let is_prevented = !may_fail(verdict)
+            && !may_fail(verdict_at(self.until_us.saturating_add(self.delay_window_us()))?);
         is_prevented.then_some(EditOutcome::Prevented)
+    }
+
+    /// Returns the time to simulate past the original violation, in microseconds.
+    fn delay_window_us(&self) -> u64 {
+        if CheckPlan::new(self.session.variant(), self.session.settings()).is_finite {
+            // One lost request postpones the final reads by a timeout and a quiet period. An earlier violation does not
+            // depend on them, so its replays stay short.
+            self.until_us.saturating_mul(2).clamp(DELAY_WINDOW_US, FINAL_READS_US)
+        } else {
+            DELAY_WINDOW_US
+        }
     }
 }
 

@@ -1,10 +1,11 @@
 //! Describes the failure of a user's program, with the steps that led to it, for the page and the CLI alike.
 
-use faultscope_sim::{MonitorStatus, Property};
-use serde_json::{Value, json};
+use faultscope_sim::Property;
+use serde_json::Value;
 
 use crate::analysis::fault_level::describe_failure;
 use crate::analysis::shrink::ShrunkRun;
+use crate::analysis::verdict::evaluate_property;
 use crate::lab::Lab;
 use crate::lab::coding_task::{FailureTrace, TracedStep};
 use crate::lab::i18n::Lang;
@@ -42,15 +43,19 @@ impl FailureReport {
         Self { message: aliases.apply(&message), steps }
     }
 
-    /// Describes the violation of an invariant by a session's program. Returns `None` if there is no program, or the
-    /// property is not such an invariant.
+    /// Describes the failure of a session's program: a violated invariant, or a liveness property that is unmet at the
+    /// last simulated step. Returns `None` if there is no program, or the property has not failed.
     pub fn of_violation(session: &Session, property: &Property, lang: Lang) -> Option<Self> {
-        let task = session.variant().coding_task().filter(|_| property.is_violated())?;
-        let MonitorStatus::Triggered { step, evidence, .. } = &property.status else { return None };
-        let message = session.lab().describe_evidence(property.id, evidence, lang);
+        let task = session.variant().coding_task()?;
+        let result = Some(evaluate_property(session, property)).filter(|it| it.verdict.is_violated())?;
+        let step = result.verdict.step_and_time().map_or(session.len(), |(step, _)| step);
+        let message = match result.verdict.evidence() {
+            Some(evidence) => session.lab().describe_evidence(property.id, evidence, lang),
+            None => result.reason(lang).unwrap_or_default(),
+        };
         Some(Self::from_trace(
             message,
-            (task.trace_failure)(session.run(), property, *step, lang),
+            (task.trace_failure)(session.run(), property, step, lang),
             &session.aliases(),
             lang,
         ))
@@ -58,10 +63,7 @@ impl FailureReport {
 
     /// Returns the steps as an array of objects with the keys `step`, `at_us` and `text`.
     pub fn steps_json(&self) -> Value {
-        self.steps
-            .iter()
-            .map(|step| json!({"step": step.number, "at_us": step.at_us, "text": step.text}))
-            .collect()
+        self.steps.iter().map(TracedStep::to_json).collect()
     }
 }
 

@@ -4,12 +4,17 @@ use std::borrow::Cow;
 
 use faultscope_core::{NodeId, Outcome};
 use faultscope_sim::{Payload, Property, Run, Step, StepKind, World};
+use serde_json::{Value, json};
 
 use crate::lab::i18n::{Lang, LocalizedText};
 use crate::lab::schema::{Preset, Setting, SettingValue, Settings, with_presets};
 use crate::lab::units::{format_seconds, format_time};
 use crate::lab::{Lab, Variant, code_setting};
 use crate::strings;
+
+/// The time within which a finite workload's final reads follow the last fault, in microseconds. It covers Maelstrom's
+/// timeouts and its 10 s of quiet.
+pub const FINAL_READS_US: u64 = 30_000_000;
 
 /// A programming exercise: its statement, starter program and reference solution.
 pub struct CodingTask {
@@ -151,6 +156,17 @@ impl TracedStep {
     /// Returns the time, to the millisecond, and the text.
     pub fn label(&self) -> String {
         format!("{} {}", format_seconds(self.at_us / 1_000 * 1_000), self.text)
+    }
+
+    /// Returns an object with the keys `step`, `at_us` and `text`.
+    pub fn to_json(&self) -> Value {
+        json!({"step": self.number, "at_us": self.at_us, "text": self.text})
+    }
+
+    /// Reads the result of [`Self::to_json`]. Returns `None` if a key is missing.
+    pub fn from_json(json: &Value) -> Option<Self> {
+        let (number, at_us) = (json["step"].as_u64()?, json["at_us"].as_u64()?);
+        Some(Self { number, at_us, text: json["text"].as_str()?.to_owned() })
     }
 }
 

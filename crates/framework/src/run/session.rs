@@ -9,6 +9,7 @@ mod branches;
 mod node_names;
 mod random_faults;
 mod run_until;
+mod services;
 
 use std::sync::Arc;
 
@@ -28,6 +29,7 @@ pub use node_names::{NodeName, node_name};
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
+pub use services::Services;
 
 use crate::lab::coding_task::maelstrom_test;
 use crate::lab::config_builder::{
@@ -194,6 +196,17 @@ impl Session {
     /// # Errors
     /// Returns [`OpenError`] if the spec is invalid for `lab`.
     pub fn at_start(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
+        let session = Self::create(lab, spec)?;
+        match session.variant.coding_task().zip(session.settings.binary_digest()) {
+            Some((task, digest)) if !(task.has_binary)(digest) => {
+                Err(OpenError::MissingBinary(digest.to_owned()))
+            }
+            _ => Ok(session),
+        }
+    }
+
+    /// Like [`Session::at_start`], but accepts a binary that is not loaded. No step may then be simulated.
+    fn create(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         if spec.lab != lab.id {
             return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
         }
@@ -206,11 +219,6 @@ impl Session {
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
         let pairs = || applicable.iter().map(|(key, value)| (&**key, &**value));
         let mut settings = parse_settings(&schema, pairs())?;
-        if let Some((task, digest)) = variant.coding_task().zip(settings.binary_digest())
-            && !(task.has_binary)(digest)
-        {
-            return Err(OpenError::MissingBinary(digest.to_owned()));
-        }
         if let Some(test) = maelstrom_test(variant, &settings) {
             schema = with_presets(schema, test.presets);
             settings = parse_settings(&schema, pairs())?;

@@ -17,7 +17,7 @@ use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use super::harness::{Check, per_lab};
-use super::{is_reference, trial, variants};
+use super::{is_reference, sample, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(shiviz_export_parses_and_validates),
@@ -42,7 +42,7 @@ fn play(spec: &RunSpec) -> Session {
 
 /// Returns one run of each variant under random faults.
 fn sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
-    variants(lab).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
+    sample(variants(lab)).map(move |variant| play(&trial(lab, variant, seed, UNTIL_US).spec()))
 }
 
 fn capture_output(write: impl FnOnce(&mut dyn std::io::Write) -> std::io::Result<()>) -> String {

@@ -14,7 +14,7 @@ use faultscope_sim::{KeyedRandom, NodePosition};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use super::{qualified_name, sample, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),
@@ -255,7 +255,7 @@ fn is_disc(scene: &Scene, id: NodeId) -> bool {
 /// Raises each setting that adds nodes to its maximum, alone and then together with the earlier ones.
 fn diagrams_aggregate_at_the_largest_settings(lab: &'static Lab) {
     let mut problems = BTreeMap::new();
-    for variant in variants(lab) {
+    for variant in sample(variants(lab)) {
         let base = format!("{};r1;s1", qualified_name(lab, variant));
         let open = |spec: &str| Session::at_start(lab, &spec.parse().ok()?).ok();
         let node_count = |spec: &str| open(spec).map_or(0, |session| session.run().config().nodes.len());

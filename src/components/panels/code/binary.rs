@@ -2,6 +2,7 @@
 
 use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::view::binary::{BUILD_COMMAND, format_size};
+use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 
 use super::draft;
@@ -29,7 +30,7 @@ pub(super) fn offer(PanelProps { lang, on_intent, .. }: &PanelProps) -> Html {
     }
 }
 
-/// Renders the running file's name, size and digest, and the buttons that configure or replace it.
+/// Renders the running file's name and size, and the buttons that configure or replace it.
 pub(super) fn summary(
     digest: &str,
     PanelProps { lang, on_intent, .. }: &PanelProps,
@@ -44,11 +45,17 @@ pub(super) fn summary(
             { binary_picker("text-btn", strings::BINARY_REPLACE.get(*lang), on_intent) }
             <button type="button" class="text-btn" aria-haspopup="dialog" onclick={settings}>{ strings::SETTINGS.get(*lang) }</button>
             <button type="button" class="text-btn code-back" onclick={back}>{ strings::BINARY_BACK.get(*lang) }</button>
-            <div class="code-binary">
-                <code>{ "SHA-256 " }{ digest }</code>
-                <p>{ strings::BINARY_REBUILD.get(*lang) }</p>
-                <pre class="build-command">{ BUILD_COMMAND }</pre>
-            </div>
         </>
+    }
+}
+
+/// Renders the running file's digest, and the command that rebuilds it.
+pub(super) fn details(digest: &str, lang: Lang) -> Html {
+    html! {
+        <div class="code-binary">
+            <p>{ strings::BINARY_REBUILD.get(lang) }</p>
+            <pre class="build-command">{ BUILD_COMMAND }</pre>
+            <code>{ "SHA-256 " }{ digest }</code>
+        </div>
     }
 }

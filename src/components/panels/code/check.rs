@@ -1,11 +1,16 @@
 //! A check of the user's program in a worker of its own, with its progress and result.
 
+use std::cell::{Ref, RefCell};
+use std::rc::Rc;
+
 use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
 use faultscope_controller::view::efficiency::EfficiencyCheck;
 use faultscope_controller::view::failure::Failure;
 use faultscope_controller::view::icon::Icon;
+use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
@@ -18,56 +23,99 @@ pub(super) enum Progress {
     Efficiency(EfficiencyCheck),
 }
 
-/// A check in progress, or its result. Dropping it stops the work.
+/// A check in progress, or its result.
 pub(super) struct Check {
-    progress: Progress,
+    /// The variant and the text of the program.
+    subject: (&'static str, String),
+    progress: RefCell<Progress>,
     /// The worker, until the check ends.
-    worker: Option<JobWorker>,
+    worker: RefCell<Option<JobWorker>>,
+}
+
+thread_local! {
+    /// The latest check. It outlives the panel, which a change of view or tab unmounts.
+    static LATEST: RefCell<Option<Rc<Check>>> = const { RefCell::new(None) };
+    static OBSERVER: RefCell<Callback<()>> = RefCell::default();
+}
+
+/// Sets the callback that follows each response from a check's worker.
+pub(super) fn observe(on_progress: Callback<()>) {
+    OBSERVER.set(on_progress);
 }
 
 impl Check {
-    pub(super) fn start(progress: Progress) -> Self {
-        Self { progress, worker: Some(JobWorker::spawn()) }
+    /// Starts a check in place of the latest one.
+    pub(super) fn start(subject: (&'static str, String), progress: Progress, lang: Lang) {
+        let check =
+            Rc::new(Self { subject, progress: progress.into(), worker: Some(JobWorker::spawn()).into() });
+        if let Some(previous) = LATEST.replace(Some(check.clone())) {
+            previous.stop();
+        }
+        spawn_local(async move {
+            while let Some(response) = check.send_next(lang) {
+                let response = response.await;
+                if !check.is_running() {
+                    return;
+                }
+                check.record(response, lang);
+                OBSERVER.with_borrow(Callback::clone).emit(());
+            }
+        });
     }
 
-    pub(super) const fn is_running(&self) -> bool {
-        self.worker.is_some()
+    /// Returns the latest check, if it is of this program. Otherwise discards it, if it is still running.
+    pub(super) fn of(variant: &str, text: &str) -> Option<Rc<Self>> {
+        LATEST.with_borrow_mut(|latest| {
+            let is_match = |check: &Rc<Self>| check.subject.0 == variant && check.subject.1 == text;
+            if let Some(other) = latest.take_if(|check| check.is_running() && !is_match(check)) {
+                other.stop();
+            }
+            latest.clone().filter(is_match)
+        })
     }
 
-    pub(super) fn stop(&mut self) {
-        self.worker = None;
-        match &mut self.progress {
+    pub(super) fn is_running(&self) -> bool {
+        self.worker.borrow().is_some()
+    }
+
+    pub(super) fn stop(&self) {
+        self.worker.take();
+        match &mut *self.progress.borrow_mut() {
             Progress::Bugs(search) => search.stop(),
             Progress::Efficiency(check) => check.stop(),
         }
     }
 
-    pub(super) fn failure(&self) -> Option<&Failure> {
-        if let Progress::Bugs(search) = &self.progress { search.failure() } else { None }
+    pub(super) fn failure(&self) -> Option<Ref<'_, Failure>> {
+        Ref::filter_map(self.progress.borrow(), |progress| match progress {
+            Progress::Bugs(search) => search.failure(),
+            Progress::Efficiency(_) => None,
+        })
+        .ok()
     }
 
-    /// Sends the next request, or ends the check if there is none.
-    pub(super) fn send_next(
-        &mut self,
-        lang: Lang,
-    ) -> Option<impl Future<Output = Result<Value, String>> + use<>> {
-        let request = match &self.progress {
+    fn next_request(&self, lang: Lang) -> Option<Request> {
+        match &*self.progress.borrow() {
             Progress::Bugs(search) => search.next_request(lang),
             Progress::Efficiency(check) => check.next_request(lang),
-        };
-        self.worker.take_if(|_| request.is_none());
-        Some(self.worker.as_ref()?.send(&request?))
-    }
-
-    pub(super) fn record(&mut self, response: Result<Value, String>) {
-        match &mut self.progress {
-            Progress::Bugs(search) => search.record(response),
-            Progress::Efficiency(check) => check.record(response),
         }
     }
 
+    fn send_next(&self, lang: Lang) -> Option<impl Future<Output = Result<Value, String>> + use<>> {
+        Some(self.worker.borrow().as_ref()?.send(&self.next_request(lang)?))
+    }
+
+    /// Records a response, and ends the check if no request follows.
+    fn record(&self, response: Result<Value, String>, lang: Lang) {
+        match &mut *self.progress.borrow_mut() {
+            Progress::Bugs(search) => search.record(response),
+            Progress::Efficiency(check) => check.record(response),
+        }
+        self.worker.borrow_mut().take_if(|_| self.next_request(lang).is_none());
+    }
+
     pub(super) fn view(&self, lang: Lang) -> Html {
-        let content = match &self.progress {
+        let content = match &*self.progress.borrow() {
             Progress::Bugs(search) => search_view(search, lang),
             Progress::Efficiency(check) => {
                 let label = strings::CODE_MEASURE.get(lang);

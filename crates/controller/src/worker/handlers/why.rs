@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::explain::{Cause, CauseSearch};
+use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::{Value, json};
 
@@ -40,6 +41,7 @@ fn advance(analysis: &mut CauseSearch, replays: u32, lang: Lang) -> Value {
     json!({
         "replays": explanation.replays,
         "causes": explanation.causes.iter().map(cause).collect::<Vec<_>>(),
+        "steps": analysis.traced_steps(lang).iter().map(TracedStep::to_json).collect::<Vec<_>>(),
         "proof": analysis.describe_verification(&explanation, lang),
     })
 }
@@ -71,5 +73,16 @@ mod tests {
         assert!(!causes.is_empty() && causes.iter().all(|cause| cause["step"].as_u64() > Some(0)));
         assert!(open(spec, "nonesuch", 0).unwrap_err().contains("nonesuch"));
         assert!(run("nonesuch", 1, Lang::En).is_err());
+    }
+
+    #[test]
+    fn analysis_of_a_program_lists_the_lost_message() {
+        // `delivered` is an invariant under Maelstrom's conventions, and otherwise a liveness property.
+        for conventions in [";conventions=maelstrom", ""] {
+            let spec = format!("playground:broadcast;servers=2{conventions};@1000cut.n1.n2;@900000heal");
+            open(&spec, "delivered", 20_000_000).unwrap();
+            let response = run("delivered", u32::MAX, Lang::En).unwrap();
+            assert!(response["steps"].to_string().contains("is lost"), "{spec}: {response}");
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! Draws messages in flight: as pills with their payload while there are few, and otherwise as dots with one
-//! pill for each type. Requests are filled and responses hollow. A lost message ends in a cross that fades out.
+//! pill for each type. Requests are filled and responses hollow. A lost message ends in a cross that fades out, and
+//! is named if playback is paused at its loss.
 
 use faultscope_core::collections::{sort, sort_by_key};
 use faultscope_scene::{ColorToken, HitTarget, Icon, Identity, Layer, MarkRole, Pen, Point, Rect, Style};
@@ -9,7 +10,7 @@ use super::partitions::PartitionShape;
 use super::pills::{ALL_FORMS, Flight, body_style};
 use super::route::Route;
 use crate::lab::Variant;
-use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
+use crate::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
 use crate::lab::interaction::{Hotspot, Interaction};
 use crate::run::focus::Focus;
 use crate::run::session::node_name;
@@ -17,6 +18,8 @@ use crate::strings;
 
 /// The fade-out time of a lost message, in microseconds of virtual time.
 const FADE_US: u64 = 20_000;
+/// The directions from its cross in which the label of a lost message may stand, the preferred one last.
+const LABEL_SIDES: [(i8, i8); 8] = [(-1, 1), (-1, -1), (1, 1), (1, -1), (0, 1), (0, -1), (-1, 0), (1, 0)];
 /// The largest number of messages drawn as pills, unless there are more types.
 const MAX_PILLS: usize = 8;
 /// The in-flight count above which messages have no trails.
@@ -33,9 +36,27 @@ pub(super) fn draw(
     world: &World,
     barriers: &[PartitionShape],
 ) {
-    for lost in world.recently_dropped() {
-        draw_lost(diagram, lost, barriers);
+    let crosses =
+        world.recently_dropped().filter_map(|lost| Some((lost, draw_lost(diagram, lost, barriers)?)));
+    let crosses: Vec<(&DroppedMessage, Point)> = crosses.collect();
+    draw_in_flight(diagram, variant, focus, world, barriers);
+    // The label comes last, so that pausing moves no pill.
+    if let Some(&(lost, at)) = crosses.last()
+        && diagram.options.is_paused
+        && lost.lost_us == diagram.now_us()
+    {
+        let label = focus.message_style(variant, world, &lost.message, diagram.lang()).label;
+        label_lost(diagram, if label.is_empty() { lost.message.body.name() } else { &label }, at);
     }
+}
+
+fn draw_in_flight(
+    diagram: &mut Diagram<'_>,
+    variant: &dyn Variant,
+    focus: &Focus,
+    world: &World,
+    barriers: &[PartitionShape],
+) {
     let mut in_flight: Vec<&InFlightMessage> = world.messages_in_flight().collect();
     if in_flight.len() > MAX_STYLED_MESSAGES {
         return draw_batched(diagram, &in_flight, barriers);
@@ -282,12 +303,13 @@ fn draw_batched(diagram: &mut Diagram<'_>, in_flight: &[&InFlightMessage], barri
     }
 }
 
-fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) {
+/// Draws the route and cross of a lost message until they have faded. Returns the position of the cross.
+fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[PartitionShape]) -> Option<Point> {
     let since_us = diagram.now_us().saturating_sub(lost.lost_us);
     if since_us >= FADE_US {
-        return;
+        return None;
     }
-    let Some(route) = Route::of_message(diagram, &lost.message) else { return };
+    let route = Route::of_message(diagram, &lost.message)?;
     let opacity = 1.0 - since_us as f32 / FADE_US as f32;
     let progress =
         stop_at_barrier(f64::from(lost.progress_permille) / 1000.0, &lost.message, &route, barriers);
@@ -299,6 +321,27 @@ fn draw_lost(diagram: &mut Diagram<'_>, lost: &DroppedMessage, barriers: &[Parti
     );
     let at = Rect::from_center(route.at(progress), 18.0, 18.0).moved_into(diagram.scene.viewport()).center();
     paint_cross(diagram.scene.pen(Layer::Labels, HitTarget::None).identify(Identity::EXACT), at, opacity);
+    Some(at)
+}
+
+/// Names a lost message beside its `cross`, if possible clear of the nodes. Draws nothing if it would cover a text.
+fn label_lost(diagram: &mut Diagram<'_>, name: &str, cross: Point) {
+    let text = strings::LOST_MESSAGE.fill(diagram.lang(), &[("message", name)]);
+    let font = font::CAPTION.bold().middle();
+    let (width, height) = (font.width_of(&text) + 8.0, 16.0);
+    let mut best = None;
+    for (x, y) in LABEL_SIDES {
+        let offset = Point::new(f64::from(x) * (width / 2.0 + 8.0), f64::from(y) * (height / 2.0 + 8.0));
+        let bounds = Rect::from_center(cross + offset, width, height);
+        if diagram.is_free(bounds) || (best.is_none() && diagram.is_uncovered(bounds)) {
+            best = Some(bounds);
+        }
+    }
+    let Some(bounds) = best else { return };
+    diagram.occupied.push((bounds, None));
+    let mut pen = diagram.scene.pen(Layer::Labels, HitTarget::None);
+    pen.identify(Identity::EXACT).rect(bounds, 3.0, body_style(ColorToken::Danger, true));
+    pen.text(bounds.center() + Point::new(0.0, 3.8), text, font, Style::fill(ColorToken::Danger));
 }
 
 /// Draws the cross at which a message was lost.

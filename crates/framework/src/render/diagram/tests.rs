@@ -121,6 +121,26 @@ fn picture_is_scaled_outside_the_layout_range() {
 }
 
 #[test]
+fn lost_message_is_named_while_paused_at_its_loss() {
+    let mut session = open("ball:again;r1;s7;loss_ppm=500000").unwrap();
+    let index = session.run().index().iter().position(|entry| entry.kind == faultscope_sim::StepKind::Lost);
+    session.seek_step(index.unwrap() as u64 + 1);
+    for (class, width, height) in VIEWPORTS {
+        for (is_paused, delay_us, expected) in [(true, 0, 1), (false, 0, 0), (true, 1, 0)] {
+            let now_us = session.now_us() + delay_us;
+            let scene = render(
+                &session,
+                &RenderOptions { width, height, class, now_us, is_paused, ..RenderOptions::default() },
+            );
+            let is_label =
+                |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.ends_with(" lost"));
+            assert_eq!(scene.marks().filter(|mark| is_label(&mark.shape)).count(), expected, "{class:?}");
+            assert_eq!(overlaps(&scene), []);
+        }
+    }
+}
+
+#[test]
 fn partition_lies_where_the_user_drew_it() {
     let mut session = open("ball:again;r1;s1;@1000cut.n1").unwrap();
     session.advance(2_000, 1_000);
