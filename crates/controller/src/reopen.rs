@@ -3,7 +3,7 @@
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::run::link_recovery;
-use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::session::{Services, Session, SessionEvent};
 use faultscope_sim::RunSpec;
 
 /// The result of reopening a run.
@@ -41,16 +41,30 @@ pub(crate) fn with_seed(session: &Session, seed: u64) -> Result<ReopenedRun, Ope
     open_lenient(RunSpec { seed, ..base_spec(session) }, None)
 }
 
-/// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
-fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
-    let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
-    let (before, after) = (old.services(), session.services());
-    let mut spec = base_spec(&session);
+/// Returns the run spec with another value of the code setting, and the actions that it omits. A JavaScript program has
+/// only the services that it names, so an edit can renumber or remove them.
+pub(crate) fn spec_with_program(session: &Session, code: String) -> (RunSpec, Vec<String>) {
+    let (mut spec, mut omitted) = (session.spec_without_cursor(), Vec::new());
+    code_setting::set(&mut spec, code);
+    let services = Services::of_run(session.lab(), &spec);
+    remove_stale_actions(&mut spec, &session.services(), &services, &mut omitted);
+    (spec, omitted)
+}
+
+/// Moves to `omitted` the actions on an id that has become a service, or is no longer the same one.
+fn remove_stale_actions(spec: &mut RunSpec, before: &Services, after: &Services, omitted: &mut Vec<String>) {
     spec.actions.retain(|scheduled| {
-        let applies = before.changed_node(&after, &scheduled.action).is_none();
+        let applies = scheduled.action.nodes().into_iter().all(|id| before.name(id) == after.name(id));
         omitted.extend((!applies).then(|| scheduled.action.to_string()));
         applies
     });
+}
+
+/// Opens the successor of `old`. Also omits the actions on an id that now belongs to another kind of node.
+fn reopen(old: &Session, spec: RunSpec, required_key: Option<&str>) -> Result<ReopenedRun, OpenError> {
+    let ReopenedRun { session, mut omitted } = open_lenient(spec, required_key)?;
+    let mut spec = base_spec(&session);
+    remove_stale_actions(&mut spec, &old.services(), &session.services(), &mut omitted);
     if spec.actions.len() == session.run().actions().len() {
         return Ok(ReopenedRun { session, omitted });
     }

@@ -144,26 +144,19 @@ impl Component for CodePanel {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let PanelProps { handle, on_intent, .. } = ctx.props();
         let Some(contents) = EditorContents::new(&handle.read()) else { return false };
-        let mut spec = handle.read().spec_without_cursor();
-        let show = |spec: &RunSpec| on_intent.emit(Intent::ShowRun(spec.to_string()));
+        let run = |code: Option<String>| {
+            if let Some(code) = code {
+                on_intent.emit(Intent::RunProgram(code));
+            }
+        };
         match msg {
             Msg::Edited(text) => contents.draft.save(text),
             Msg::Replace(text) => {
-                if self.set_own_program(&mut spec, &text) {
-                    show(&spec);
-                }
+                run(self.encode_own_program(&text));
                 contents.draft.replace(text, contents.task.starter);
             }
-            Msg::Run
-                if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text) =>
-            {
-                show(&spec);
-            }
-            Msg::Run => {}
-            Msg::ShowSolution => {
-                code_setting::set(&mut spec, code_setting::SOLUTION.to_owned());
-                show(&spec);
-            }
+            Msg::Run => run(self.code_of(&contents)),
+            Msg::ShowSolution => run(Some(code_setting::SOLUTION.to_owned())),
             Msg::LeaveBinary => {
                 let own = contents.draft.source().and_then(|text| code_setting::encode(&text));
                 let own = own.inspect(|value| draft::record_run(value));
@@ -185,10 +178,10 @@ impl Component for CodePanel {
             Msg::Checked => {
                 let Some(check) = contents.check().filter(|check| !check.is_running()) else { return true };
                 if let Some(failure) = check.failure() {
-                    show(&failure.run);
-                } else if !contents.is_running && self.set_own_program(&mut spec, &contents.text) {
+                    on_intent.emit(Intent::ShowRun(failure.run.to_string()));
+                } else if !contents.is_running {
                     // Replace the failure of the previous program with a run of this one, under the same faults.
-                    show(&spec);
+                    run(self.code_of(&contents));
                 }
             }
         }
@@ -263,11 +256,16 @@ impl Component for CodePanel {
 }
 
 impl CodePanel {
-    /// Stores the user's program in a run spec. If it is too large, shows an error and returns `false`.
-    fn set_own_program(&mut self, spec: &mut RunSpec, text: &str) -> bool {
+    /// Returns the code setting's value for the user's program. If that is too large, shows an error instead.
+    fn encode_own_program(&mut self, text: &str) -> Option<String> {
         let value = code_setting::encode(text).inspect(|value| draft::record_run(value));
         self.is_too_large = value.is_none();
-        value.map(|value| code_setting::set(spec, value)).is_some()
+        value
+    }
+
+    /// Like [`Self::encode_own_program`], for whichever program the editor shows.
+    fn code_of(&mut self, contents: &EditorContents) -> Option<String> {
+        contents.read_only_code.map(str::to_owned).or_else(|| self.encode_own_program(&contents.text))
     }
 
     /// Starts a check of the program in the editor, given the function that creates it from a run spec.
@@ -279,7 +277,8 @@ impl CodePanel {
     ) {
         let mut spec =
             RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
-        if contents.read_only_code.is_some() || self.set_own_program(&mut spec, &contents.text) {
+        if let Some(code) = self.code_of(&contents) {
+            code_setting::set(&mut spec, code);
             Check::start((contents.draft.0, contents.text), new(spec.to_string()), ctx.props().lang);
         }
     }

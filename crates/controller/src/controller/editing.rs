@@ -12,7 +12,7 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::reopen::ReopenedRun;
+use crate::reopen::{self, ReopenedRun};
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::view_mode::ViewMode;
@@ -139,6 +139,18 @@ impl Controller {
         self.after_edit();
     }
 
+    /// Plays the displayed run with another program, and reports the actions that no longer apply.
+    pub(super) fn run_program(&mut self, code: String) {
+        let (spec, omitted) = reopen::spec_with_program(&self.run.read(), code);
+        self.show_spec(&spec.to_string());
+        self.notice = self.notice.take().or(self.omission_notice(&omitted));
+    }
+
+    fn omission_notice(&self, omitted: &[String]) -> Option<Notice> {
+        (!omitted.is_empty())
+            .then(|| strings::OMITTED.fill(self.environment.lang, &[("what", &omitted.join(" "))]).into())
+    }
+
     /// Replaces the displayed run by a reopened one and returns to the same time. A slider does this many times a
     /// second, so it adds no history entry.
     pub(super) fn reopen_at_same_time(&mut self, reopened: Result<ReopenedRun, OpenError>) {
@@ -175,8 +187,7 @@ impl Controller {
         let versus = self.run.read().comparison().cloned();
         let own = ComparisonSpec::Variant(session.variant().info().id.to_owned());
         session.set_comparison(versus.filter(|versus| *versus != own));
-        self.notice = (!omitted.is_empty())
-            .then(|| strings::OMITTED.fill(self.environment.lang, &[("what", &omitted.join(" "))]).into());
+        self.notice = self.omission_notice(&omitted);
         Some(session)
     }
 

@@ -107,6 +107,7 @@ impl Controller {
             }
             Intent::OpenAndPlay(text) => self.open_and_play(&text),
             Intent::ShowRun(text) => self.show_spec(&text),
+            Intent::RunProgram(code) => self.run_program(code),
             Intent::Compare(versus) => {
                 (self.layout.overlay, self.notice) = (None, None);
                 self.run.edit(|session| session.set_comparison(versus));

@@ -115,6 +115,24 @@ fn fault_of_a_server_never_moves_to_a_service() {
 }
 
 #[test]
+fn edited_program_keeps_only_the_faults_of_its_services() {
+    let using =
+        |services| code_setting::encode(&format!("[{services}]; export function onMessage() {{}}")).unwrap();
+    let run = format!("playground:g-counter;servers=3;code={};@900crash.n1;@900crash.n4", using("'seq-kv'"));
+    for (services, is_kept) in [("'seq-kv', 'lww-kv'", true), ("'lin-kv'", false), ("", false)] {
+        let mut page = Page::open(&run);
+        page.send(Intent::RunProgram(using(services)));
+        page.wait_until(Page::is_playing);
+        let spec = page.session().spec().to_string();
+        assert!(spec.contains(&using(services)) && spec.contains("crash.n1"), "{spec}");
+        assert_eq!(spec.contains("crash.n4"), is_kept, "{spec}");
+        let is_reported =
+            page.controller.notice().is_some_and(|notice| notice.message().contains("crash.n4"));
+        assert_eq!(is_reported, !is_kept, "{services}");
+    }
+}
+
+#[test]
 fn fault_in_another_branch_never_moves_to_a_service() {
     let run = run_of(Behavior::Echo).replace(":echo", ":broadcast");
     let mut page = Page::open(&format!("{run};@900crash.n1;@900crash.n4;t3"));
