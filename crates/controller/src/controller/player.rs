@@ -3,7 +3,6 @@
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::playback::{CursorTransition, Playback, PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
-use faultscope_sim::MonitorStatus;
 
 use super::Controller;
 use super::publish::Cause;
@@ -11,6 +10,7 @@ use super::run_until::PendingSearch;
 use crate::motion_clock::MotionClock;
 use crate::notice::Notice;
 use crate::speed::{self, FrameClock};
+use crate::view::violations;
 
 /// The movement of the cursor and its timing.
 pub(super) struct Player {
@@ -260,9 +260,5 @@ impl Controller {
 
 /// Returns the first step after `from`, and up to the cursor, that violates an invariant.
 fn failure_after(session: &Session, from: u64) -> Option<u64> {
-    let steps = session.properties().iter().filter_map(|property| match property.status {
-        MonitorStatus::Triggered { step, .. } if property.is_violated() => Some(step),
-        _ => None,
-    });
-    steps.filter(|step| (from + 1..=session.step()).contains(step)).min()
+    violations::first_within(session, from + 1..=session.step()).map(|(_, step)| step)
 }

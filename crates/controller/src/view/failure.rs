@@ -4,9 +4,10 @@ use faultscope_framework::analysis::failure_report::FailureReport;
 use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
-use faultscope_sim::{MonitorStatus, Property, RunSpec};
+use faultscope_sim::{Property, RunSpec};
 use serde_json::Value;
 
+use super::violations;
 use crate::intent::Intent;
 
 /// The failure of a user's program.
@@ -35,11 +36,7 @@ impl Failure {
     /// explain one that no search has found, as in a link from the CLI.
     pub fn first_violation(session: &Session) -> Option<(&Property, u64)> {
         session.settings().binary_digest()?;
-        let violations = session.properties().iter().filter_map(|property| match property.status {
-            MonitorStatus::Triggered { step, .. } if property.is_violated() => Some((property, step)),
-            _ => None,
-        });
-        violations.min_by_key(|(_, step)| *step)
+        violations::first_within(session, 0..=session.len())
     }
 
     /// Describes the [first violation](Self::first_violation), for which it replays the run.

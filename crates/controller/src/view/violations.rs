@@ -1,5 +1,7 @@
 //! The violations that are listed below the diagram.
 
+use std::ops::RangeInclusive;
+
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -17,6 +19,15 @@ pub struct ViolationLine {
     pub step: u64,
     /// The time of the violation, and what was wrong then.
     pub text: String,
+}
+
+/// Returns the first invariant that is violated within `steps`, and the step that violates it.
+pub(crate) fn first_within(session: &Session, steps: RangeInclusive<u64>) -> Option<(&Property, u64)> {
+    let violations = session.properties().iter().filter_map(|property| match property.status {
+        MonitorStatus::Triggered { step, .. } if property.is_violated() => Some((property, step)),
+        _ => None,
+    });
+    violations.filter(|(_, step)| steps.contains(step)).min_by_key(|(_, step)| *step)
 }
 
 /// Returns the violations up to the cursor.
