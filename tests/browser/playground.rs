@@ -4,11 +4,12 @@ use faultscope_framework::lab::code_setting;
 use serde_json::json;
 
 use super::harness::{Page, View, checks};
-use super::lab_page::{native_session, reload, text_content, wait_for_lab, wait_for_url};
+use super::lab_page::{final_hash, native_session, reload, text_content, wait_for_lab, wait_for_url};
 use super::single_file::open_single_file;
 
 checks![
     Once(bug_is_found_and_the_solution_passes),
+    Once(failure_beyond_the_challenge_opens_on_request),
     Once(draft_survives_reloads_and_links),
     Once(errors_and_limits_are_shown_with_their_line, Quick),
     Once(programs_have_native_fingerprints),
@@ -68,6 +69,19 @@ fn bug_is_found_and_the_solution_passes() {
     page.wait_for("document.querySelectorAll('.bug-search .pass').length === 4");
     assert!(text_content(&mut page, ".bug-search").contains("messages per operation"));
     assert!(text_content(&mut page, ".bug-search").contains("Not tried: duplicated messages"));
+    page.finish();
+}
+
+fn failure_beyond_the_challenge_opens_on_request() {
+    let mut page = open("unique-ids;r1;s1;conventions=maelstrom;@900cut.n1;t20");
+    assert!(find_bug(&mut page).starts_with("Beyond the challenge"));
+    let hash = final_hash(&mut page);
+    assert!(hash.contains("@900cut") && !hash.contains("crash"), "{hash}");
+    page.click(".code-show-failure");
+    page.fast_forward_until(
+        "document.querySelector('.violations li') && !document.querySelector('.code-show-failure')",
+    );
+    wait_for_url(&mut page, "crash", true);
     page.finish();
 }
 

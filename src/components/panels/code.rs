@@ -177,7 +177,8 @@ impl Component for CodePanel {
             }
             Msg::Checked => {
                 let Some(check) = contents.check().filter(|check| !check.is_running()) else { return true };
-                if let Some(failure) = check.failure() {
+                // A failure beyond the challenge opens only on request, or a pass would look like a failure.
+                if let Some(failure) = check.failure().filter(|_| !check.has_passed_challenge()) {
                     on_intent.emit(Intent::ShowRun(failure.run.to_string()));
                 } else if !contents.is_running {
                     // Replace the failure of the previous program with a run of this one, under the same faults.

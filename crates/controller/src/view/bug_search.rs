@@ -137,10 +137,14 @@ impl BugSearch {
         })
     }
 
+    /// Returns whether every level that the challenge demands has passed.
+    pub fn has_passed_challenge(&self) -> bool {
+        !self.plan.levels.iter().skip(self.passed_levels()).any(|level| self.plan.is_required(*level))
+    }
+
     /// Says that the challenge is passed, once only levels beyond it remain.
     pub fn describe_pass(&self, lang: Lang) -> Option<String> {
-        let mut remaining = self.plan.levels.iter().skip(self.passed_levels());
-        self.plan.describe_pass(lang).filter(|_| !remaining.any(|level| self.plan.is_required(*level)))
+        self.plan.describe_pass(lang).filter(|_| self.has_passed_challenge())
     }
 
     /// Describes the result, or the shrinking that precedes it. Until then, the text is empty.

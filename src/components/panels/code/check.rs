@@ -94,6 +94,10 @@ impl Check {
         .ok()
     }
 
+    pub(super) fn has_passed_challenge(&self) -> bool {
+        matches!(&*self.progress.borrow(), Progress::Bugs(search) if search.has_passed_challenge())
+    }
+
     fn next_request(&self, lang: Lang) -> Option<Request> {
         match &*self.progress.borrow() {
             Progress::Bugs(search) => search.next_request(lang),

@@ -14,7 +14,7 @@ use crate::components::history_dialog::HistoryProps;
 use crate::components::panels::PanelProps;
 use crate::{lazy, strings};
 
-/// Renders the steps, and the history if the violated property checks one.
+/// Renders the steps, followed by a button that opens the failing run or, once it is open, by any history that it checks.
 pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> Html {
     let is_shown = failure.is_shown(session);
     let item = |step: &TracedStep| {
@@ -26,9 +26,14 @@ pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> 
     let history = failure.history_property(session).filter(|_| is_shown).map(|id| {
         html! { <FailureHistory panel={props.clone()} property={id} run={failure.run.to_string()} /> }
     });
+    let show_button = failure.run.cursor.filter(|_| !is_shown).map(|step| {
+        let intent = failure.show_step(step, is_shown);
+        let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
+        html! { <li><button type="button" class="btn code-show-failure" {onclick}>{ strings::CODE_SHOW_FAILURE.get(props.lang) }</button></li> }
+    });
     html! {
         <ol class="code-steps" aria-label={strings::CODE_FAILURE_STEPS.get(props.lang)}>
-            { for failure.steps.iter().map(item).chain(history) }
+            { for failure.steps.iter().map(item).chain(history.or(show_button)) }
         </ol>
     }
 }
