@@ -10,6 +10,7 @@ use super::single_file::open_single_file;
 checks![
     Once(bug_is_found_and_the_solution_passes),
     Once(failure_beyond_the_challenge_opens_on_request),
+    Once(report_is_scrolled_into_view_on_a_phone),
     Once(draft_survives_reloads_and_links),
     Once(errors_and_limits_are_shown_with_their_line, Quick),
     Once(programs_have_native_fingerprints),
@@ -83,6 +84,22 @@ fn failure_beyond_the_challenge_opens_on_request() {
     );
     wait_for_url(&mut page, "crash", true);
     page.finish();
+}
+
+fn report_is_scrolled_into_view_on_a_phone() {
+    for view in [View::PHONE, View { width: 844, height: 390, ..View::PHONE }] {
+        let mut page = Page::open(&format!("#{LAB}:broadcast"), view);
+        wait_for_editor(&mut page);
+        page.eval("document.querySelector('.code-find').click(), true");
+        page.wait_for("document.querySelector('.bug-search .found')");
+        page.settle();
+        let is_visible = "(found => {
+            const { left, bottom } = found.getBoundingClientRect();
+            return document.elementFromPoint(left + 4, bottom - 4) === found;
+        })(document.querySelector('.bug-search .found'))";
+        assert_eq!(page.eval(is_visible), true, "{view:?}");
+        page.finish();
+    }
 }
 
 fn draft_survives_reloads_and_links() {

@@ -30,6 +30,7 @@ use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
+use crate::platform::focus;
 use crate::strings;
 
 #[wasm_bindgen]
@@ -73,6 +74,8 @@ pub(crate) struct CodePanel {
     editor: Option<Editor>,
     on_input: Closure<dyn Fn(Option<String>)>,
     is_too_large: bool,
+    /// Whether a check has just started or ended. On a phone, its report is below the visible part of the panel.
+    reveals_report: bool,
 }
 
 /// The editor's contents for a run.
@@ -138,7 +141,13 @@ impl Component for CodePanel {
         let link = ctx.link().clone();
         let on_input =
             Closure::new(move |text: Option<String>| link.send_message(text.map_or(Msg::Run, Msg::Edited)));
-        Self { parent: NodeRef::default(), editor: None, on_input, is_too_large: false }
+        Self {
+            parent: NodeRef::default(),
+            editor: None,
+            on_input,
+            is_too_large: false,
+            reveals_report: false,
+        }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -177,6 +186,7 @@ impl Component for CodePanel {
             }
             Msg::Checked => {
                 let Some(check) = contents.check().filter(|check| !check.is_running()) else { return true };
+                self.reveals_report = true;
                 // A failure beyond the challenge opens only on request, or a pass would look like a failure.
                 if let Some(failure) = check.failure().filter(|_| !check.has_passed_challenge()) {
                     on_intent.emit(Intent::ShowRun(failure.run.to_string()));
@@ -222,9 +232,7 @@ impl Component for CodePanel {
                 if self.is_too_large {
                     <p class="found" role="alert">{ strings::CODE_TOO_LARGE.fill(lang, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())]) }</p>
                 }
-                // Children are matched by position, so their number must not change, or the editor would move.
-                { check.map(|check| check.view(lang)).unwrap_or_default() }
-                { failure }
+                <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
                 { action_list(&session, ctx.props()) }
                 { current_step::view(&session, lang) }
                 if contents.is_binary { { binary::details(&contents.text, lang) } }
@@ -233,6 +241,9 @@ impl Component for CodePanel {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        if std::mem::take(&mut self.reveals_report) {
+            focus::scroll_into_view(&gloo::utils::document_element(), ".code-report");
+        }
         let session = ctx.props().handle.read();
         let (Some(contents), Some(parent)) = (EditorContents::new(&session), self.parent.cast::<Element>())
         else {
@@ -280,6 +291,7 @@ impl CodePanel {
             RunSpec { actions: Vec::new(), manual: false, ..ctx.props().handle.read().spec_without_cursor() };
         if let Some(code) = self.code_of(&contents) {
             code_setting::set(&mut spec, code);
+            self.reveals_report = true;
             Check::start((contents.draft.0, contents.text), new(spec.to_string()), ctx.props().lang);
         }
     }
