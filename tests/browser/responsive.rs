@@ -13,6 +13,7 @@ use super::onboarding::FIRST_VISIT_JS;
 checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
     Once(every_view_gives_the_diagram_its_size),
+    Once(fast_forward_badge_covers_no_control),
     Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
     EveryLab(all_lesson_text_fits_smallest_phone),
@@ -37,6 +38,9 @@ const CHECK_LAYOUT_JS: &str = "(() => {
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
     for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
+    for (const badge of shown('.fast-forward'))
+        for (const control of shown('.diagram > :not(.diagram-list) :is(button, input)'))
+            if (hits(box(badge), box(control))) faults.push('the badge covers ' + control.textContent);
     for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .playback-bar .row'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
@@ -103,6 +107,19 @@ fn every_view_gives_the_diagram_its_size() {
             page.settle();
             assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{view:?} {button}");
         }
+    }
+    page.finish();
+}
+
+fn fast_forward_badge_covers_no_control() {
+    let mut page = Page::open("#playground:broadcast;r1;s1;conventions=maelstrom", View::DESKTOP);
+    page.wait_for("document.querySelector('.CodeMirror')");
+    page.click(".code-run");
+    for (width, height, touch, _) in VIEWPORTS {
+        page.set_view(View { width, height, touch, ..View::DESKTOP });
+        page.settle();
+        page.fast_forward_until("document.querySelector('.fast-forward')");
+        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{width} x {height}");
     }
     page.finish();
 }

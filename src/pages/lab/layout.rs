@@ -134,14 +134,14 @@ impl LabPage {
                 } else {
                     { self.view_popover(lang, on_intent) }
                     { self.view_comparison_diagram(summary, label, lang) }
+                    if let Some(passage) = self.controller.playback().fast_forward(&session) {
+                        { fast_forward_badge(passage, lang) }
+                    }
                     { violation_list(violations::lines(&session, self.controller.lesson_state().active(), lang), on_intent) }
                     { self.view_direct_controls(panel.clone()) }
                     // A small diagram has no free corner, so the top bar or the embed's playback bar has the button.
                     if self.screen_class != ScreenClass::Phone { { legend_sheet::open_button(lang, on_intent) } }
                     { view_switch::exit_button(self.controller.layout().view_mode, self.controller.layout().view_before_presentation, lang, on_intent) }
-                    if let Some(passage) = self.controller.playback().fast_forward(&session) {
-                        { fast_forward_badge(passage, lang) }
-                    }
                     { accessible_list(&panel, &self.diagrams.list_hotspots()) }
                 }
                 if let Some(view) = &exercise { { move_bar(view, tool, lang, on_intent) } }
