@@ -415,7 +415,7 @@ impl LabPage {
 fn violation_list(lines: Vec<ViolationLine>, on_intent: &Callback<Intent>) -> Html {
     let items = lines.into_iter().map(|ViolationLine { property, step, text }| {
         let onclick = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
-        html! { <li key={property}><button type="button" {onclick}>{ icon(Icon::Cross) }{ text }</button></li> }
+        html! { <li key={property}><button type="button" {onclick}>{ icon(Icon::Cross) }<span>{ text }</span></button></li> }
     });
     html! { <ul class="violations">{ for items }</ul> }
 }
