@@ -3,7 +3,8 @@
 //! Splitting yields one fragment for each set of chunks that share code: over 700 with sixteen labs, and a
 //! browser takes as long to instantiate a tiny module as a large one. A fragment has the program's types,
 //! imports its memory, table and globals from the main module, and calls external functions through the table
-//! via its own *shims*. Merged fragments call each other directly and share their shims.
+//! via its own *shims*. Merged fragments call each other directly, share their shims, and keep only the
+//! types that they use.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -158,24 +159,33 @@ impl<'a> Fragments<'a> {
         Ok(order)
     }
 
+    /// Returns the program's types with the given indices, in that order.
+    fn type_section(&self, indices: &[u32]) -> Result<TypeSection> {
+        let types = self.types.clone().context("no fragments to merge")?.into_iter_err_on_gc_types();
+        let types = types.collect::<wasmparser::Result<Vec<_>>>()?;
+        let mut section = TypeSection::new();
+        for &index in indices {
+            section.ty().func_type(&RoundtripReencoder.func_type(types[index as usize].clone())?);
+        }
+        Ok(section)
+    }
+
     fn write(&self) -> Result<Vec<u8>> {
         let call_targets = self.call_targets()?;
         let order = self.order(&call_targets)?;
         let new_index: BTreeMap<usize, u32> = order.iter().copied().zip(0..).collect();
         let indices: Vec<u32> = call_targets.iter().map(|index| new_index[index]).collect();
 
-        let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
-        RoundtripReencoder
-            .parse_type_section(&mut types, self.types.clone().context("no fragments to merge")?)?;
+        let (mut used_types, mut imports) = (Vec::new(), ImportSection::new());
         for import in &self.imports {
             imports.import(import.module, import.name, RoundtripReencoder.entity_type(import.ty)?);
         }
         let (mut signatures, mut code) = (FunctionSection::new(), CodeSection::new());
         for function in order.iter().map(|&index| &self.functions[index]) {
             let (first, globals) = &self.fragments[function.fragment];
-            signatures.function(function.signature);
-            IndexMap { functions: &indices[*first..], globals }
-                .parse_function_body(&mut code, function.body.clone())?;
+            let mut map = IndexMap { functions: &indices[*first..], globals, used_types: &mut used_types };
+            signatures.function(map.type_index(function.signature)?);
+            map.parse_function_body(&mut code, function.body.clone())?;
         }
         let mut elements = ElementSection::new();
         let table: Vec<(i32, u32)> =
@@ -186,7 +196,7 @@ impl<'a> Fragments<'a> {
         }
         let mut module = Module::new();
         module
-            .section(&types)
+            .section(&self.type_section(&used_types)?)
             .section(&imports)
             .section(&signatures)
             .section(&elements)
@@ -213,10 +223,12 @@ impl Function<'_> {
     }
 }
 
-/// The mapping from one fragment's function and global indices to those of the merged module.
+/// The mapping from one fragment's function, global and type indices to those of the merged module.
 struct IndexMap<'a> {
     functions: &'a [u32],
     globals: &'a [u32],
+    /// The original indices of the merged module's types, in order of first use.
+    used_types: &'a mut Vec<u32>,
 }
 
 impl Reencode for IndexMap<'_> {
@@ -224,6 +236,14 @@ impl Reencode for IndexMap<'_> {
 
     fn function_index(&mut self, function: u32) -> Result<u32, reencode::Error> {
         Ok(self.functions[function as usize])
+    }
+
+    fn type_index(&mut self, original: u32) -> Result<u32, reencode::Error> {
+        let index = self.used_types.iter().position(|&used| used == original).unwrap_or_else(|| {
+            self.used_types.push(original);
+            self.used_types.len() - 1
+        });
+        Ok(index as u32)
     }
 
     fn global_index(&mut self, global: u32) -> Result<u32, reencode::Error> {
@@ -241,6 +261,7 @@ mod tests {
     /// `slot` that reads an imported global and calls the shim.
     fn fragment(global: &str, slot: i32, callee_slot: i32) -> Vec<u8> {
         let mut types = TypeSection::new();
+        types.ty().function([ValType::I64], []);
         types.ty().function([], []);
         let table = TableType {
             element_type: RefType::FUNCREF,
@@ -255,14 +276,14 @@ mod tests {
         imports.import("main", "table", table).import("main", "memory", memory);
         imports.import("main", global, GlobalType { val_type: ValType::I32, mutable: true, shared: false });
         let (mut shim, mut caller) = (wasm_encoder::Function::new([]), wasm_encoder::Function::new([]));
-        shim.instructions().i32_const(callee_slot).call_indirect(0, 0).end();
+        shim.instructions().i32_const(callee_slot).call_indirect(0, 1).end();
         caller.instructions().global_get(0).drop().call(0).end();
         let offset = ConstExpr::i32_const(slot);
         let mut module = Module::new();
         module
             .section(&types)
             .section(&imports)
-            .section(FunctionSection::new().function(0).function(0))
+            .section(FunctionSection::new().function(1).function(1))
             .section(ElementSection::new().active(None, &offset, Elements::Functions(vec![1].into())))
             .section(CodeSection::new().function(&shim).function(&caller))
             .section(DataSection::new().active(0, &offset, [42]));
@@ -293,6 +314,7 @@ mod tests {
             "external calls should share a shim"
         );
         assert_eq!((merged.functions.len(), merged.imports.len(), merged.data.len()), (4, 4, 3));
+        assert_eq!(merged.types.unwrap().count(), 1, "the unused type should be removed");
     }
 
     #[test]
