@@ -6,11 +6,12 @@ use std::path::{Path, PathBuf};
 use faultscope_labs::LABS;
 use serde_json::json;
 
-use super::harness::{Page, Server, View, checks, serve};
+use super::harness::{Page, Server, View, checks, dist_dir, serve, workspace_dir};
 use super::lab_page::{current_step, load_previews, spec_at_step, wait_for_lab};
 use super::site_fixtures::TempDir;
 
 checks![
+    Once(chunks_name_no_directory_of_the_builder),
     Once(offline_navigation_resumes_when_back_online),
     Once(chunk_from_another_build_is_rejected),
     Once(failed_sheet_load_can_be_retried),
@@ -45,6 +46,17 @@ fn open_first_lab(site: &Server) -> Page {
 }
 
 const ERROR_CARD_JS: &str = "document.querySelector('.error-card[role=alert]')";
+
+fn chunks_name_no_directory_of_the_builder() {
+    let target_dir = workspace_dir().join("target");
+    for file in fs::read_dir(dist_dir().join("chunks")).unwrap() {
+        let path = file.unwrap().path();
+        let content = String::from_utf8_lossy(&fs::read(&path).unwrap()).into_owned();
+        for directory in [target_dir.to_str().unwrap(), ".cargo/registry"] {
+            assert!(!content.contains(directory), "{} contains {directory}", path.display());
+        }
+    }
+}
 
 fn offline_navigation_resumes_when_back_online() {
     let folder = TempDir::with_site_copy();

@@ -40,7 +40,7 @@ fn crate_notices(package: &str, target: &str) -> Result<String> {
     let mut tree = workspace::cargo();
     tree.args(["tree", "--package", package, "--target", target]);
     let linked = console::read_stdout(tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]))?;
-    let mut packages = workspace::packages(&["--filter-platform", target])?;
+    let mut packages = workspace::metadata(&["--filter-platform", target])?.packages;
     // This omits workspace crates, whose lines end with their path.
     packages.retain(|Package { name, version, .. }| {
         let label = format!("{name} v{version}");

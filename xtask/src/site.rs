@@ -3,6 +3,7 @@
 //! `index.html` uses Trunk's link syntax, so `trunk serve` also works, but Trunk is optional. Both builds
 //! finish with [`postprocess`].
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread;
@@ -57,6 +58,9 @@ impl CompiledApp {
         let mut cargo = workspace::cargo();
         cargo.args(["rustc", "--package", workspace::PAGE_PACKAGE, "--bin", APP_NAME]);
         cargo.args(["--target", tools::WASM_TARGET]);
+        if mode == BuildMode::Release {
+            cargo.args(["--config", &path_remapping()?]);
+        }
         let profile_args: &[&str] = match mode {
             // This profile optimises for size. Splitting needs symbol names and relocations.
             BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
@@ -121,6 +125,20 @@ impl CompiledApp {
     fn run_bindgen(&self, wasm: &Path, folder: &Path) -> Result<()> {
         console::run(Command::new(&self.bindgen).args([wasm, folder]).arg(APP_NAME))
     }
+}
+
+/// Returns the Cargo configuration that makes the paths of dependencies and generated code relative. Panic locations would
+/// otherwise publish the builder's directories, and make the site's size depend on them. `RUSTFLAGS` overrides it.
+fn path_remapping() -> Result<String> {
+    let metadata = workspace::metadata(&["--filter-platform", tools::WASM_TARGET])?;
+    let dependencies = metadata.packages.iter().filter(|package| package.source.is_some());
+    let registries = dependencies.filter_map(|package| package.manifest_path.ancestors().nth(2));
+    let generated = metadata.target_directory.join(tools::WASM_TARGET);
+    let prefixes: BTreeSet<&Path> = registries.chain([generated.as_path()]).collect();
+    let flags: Vec<String> =
+        prefixes.iter().map(|prefix| format!("--remap-path-prefix={}=", prefix.display())).collect();
+    // A JSON array of strings is also valid TOML.
+    Ok(format!("build.rustflags={}", serde_json::to_string(&flags)?))
 }
 
 /// Returns whether `output` exists and was modified after all of `inputs`.

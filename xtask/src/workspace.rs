@@ -54,17 +54,22 @@ pub(crate) struct Package {
     pub(crate) license: Option<String>,
     pub(crate) authors: Vec<String>,
     pub(crate) repository: Option<String>,
+    /// The registry or repository. Workspace members have none.
+    pub(crate) source: Option<String>,
     pub(crate) manifest_path: PathBuf,
 }
 
-/// Returns the packages that `cargo metadata` lists with the given arguments.
-pub(crate) fn packages(args: &[&str]) -> Result<Vec<Package>> {
-    #[derive(Deserialize)]
-    struct Metadata {
-        packages: Vec<Package>,
-    }
+/// The output of `cargo metadata`.
+#[derive(Deserialize)]
+pub(crate) struct Metadata {
+    pub(crate) packages: Vec<Package>,
+    pub(crate) target_directory: PathBuf,
+}
+
+/// Runs `cargo metadata` with the given arguments.
+pub(crate) fn metadata(args: &[&str]) -> Result<Metadata> {
     let json = console::read_stdout(cargo().args(["metadata", "--format-version", "1"]).args(args))?;
-    Ok(serde_json::from_str::<Metadata>(&json)?.packages)
+    Ok(serde_json::from_str(&json)?)
 }
 
 /// Runs a Cargo build command, with `trailing_args` last, and returns the path of the binary `name`.
