@@ -5,6 +5,7 @@ use faultscope_framework::lab::diagram::MIN_DASHBOARD_SIZE;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
+use faultscope_labs::LABS;
 
 use super::harness::{Language, Page, View, checks, is_exhaustive};
 use super::lab_page::{horizontal_overflow, leave_step, wait_for_lab, wait_for_lesson_text};
@@ -14,6 +15,7 @@ checks![
     Once(diagram_stays_large_and_nothing_is_clipped),
     Once(every_view_gives_the_diagram_its_size),
     Once(fast_forward_badge_covers_no_control),
+    Once(legend_button_covers_no_control),
     Once(dashboard_is_full_size_on_phones),
     Once(lesson_steps_are_visible_with_diagram),
     EveryLab(all_lesson_text_fits_smallest_phone),
@@ -38,9 +40,9 @@ const CHECK_LAYOUT_JS: &str = "(() => {
         && one.top < other.bottom - 1 && other.top < one.bottom - 1;
     for (const part of shown('.faults, .direct-controls, .violations, .time-pane, .playback-bar, .tabs, .panel, .lesson-pane, .sidebar, .top-bar'))
         if (hits(box(part), diagram)) faults.push(part.className + ' lies over the diagram');
-    for (const badge of shown('.fast-forward'))
+    for (const overlay of shown('.fast-forward, .diagram > .legend-btn'))
         for (const control of shown('.diagram > :not(.diagram-list) :is(button, input)'))
-            if (hits(box(badge), box(control))) faults.push('the badge covers ' + control.textContent);
+            if (hits(box(overlay), box(control))) faults.push(overlay.className + ' covers ' + (control.textContent || control.type));
     for (const bar of shown('.faults, .direct-controls, .tabs, .playback, .playback-bar .row'))
         for (const button of bar.querySelectorAll('button'))
             if (button.checkVisibility() && (box(button).right > box(bar).right + 1 || box(button).bottom > box(bar).bottom + 1
@@ -120,6 +122,18 @@ fn fast_forward_badge_covers_no_control() {
         page.settle();
         page.fast_forward_until("document.querySelector('.fast-forward')");
         assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{width} x {height}");
+    }
+    page.finish();
+}
+
+fn legend_button_covers_no_control() {
+    let mut page =
+        Page::open_with_script("", View { width: 1024, height: 720, ..View::DESKTOP }, FIRST_VISIT_JS);
+    for lab in LABS {
+        page.eval(&format!("location.hash = '{}'", lab.id));
+        wait_for_lab(&mut page, lab.id);
+        page.wait_for("document.querySelector('.view-learn .direct-controls')");
+        assert_eq!(page.eval(CHECK_LAYOUT_JS)["faults"], serde_json::json!([]), "{}", lab.id);
     }
     page.finish();
 }
