@@ -45,7 +45,7 @@ const MAX_ACTIONS: usize = 100;
 const MAX_MESSAGES: (usize, usize) = (32, 8);
 /// The maximum size of a compound cause.
 const MAX_SET_SIZE: usize = 5;
-/// The time simulated past the original violation to detect that an edit only delays it, in microseconds.
+/// The minimum time simulated past the original violation to detect that an edit only delays it, in microseconds.
 pub const DELAY_WINDOW_US: u64 = 500_000;
 /// The number of steps over which two variants must agree to count as the same protocol.
 const COMPARED_STEPS: u64 = 2_000;
@@ -83,7 +83,7 @@ pub struct Explanation {
 /// The effect of an edit on the violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EditOutcome {
-    /// The violation occurs no later than [`DELAY_WINDOW_US`] after the original, or the replay is inconclusive.
+    /// The violation occurs within [`CauseSearch::delay_window_us`] of the original, or the replay is inconclusive.
     StillViolated,
     Prevented,
 }
@@ -387,7 +387,7 @@ impl CauseSearch {
             return Ok(known);
         }
         self.replays_left = self.replays_left.checked_sub(1).ok_or(OutOfBudget)?;
-        let outcome = self.replay(&spec).unwrap_or(EditOutcome::StillViolated);
+        let outcome = self.replay(&spec, self.delay_window_us(changes)).unwrap_or(EditOutcome::StillViolated);
         self.outcome_cache.push((spec, outcome));
         Ok(outcome)
     }
@@ -396,8 +396,9 @@ impl CauseSearch {
         self.outcome_cache.iter().find(|(tried, _)| tried == spec).map(|(_, outcome)| *outcome)
     }
 
-    /// Replays an edited run. Returns `None` if it is invalid, inconclusive or still fails.
-    fn replay(&self, spec: &RunSpec) -> Option<EditOutcome> {
+    /// Replays an edited run until `window_us` after the violation. Returns `None` if it is invalid, inconclusive or
+    /// still fails.
+    fn replay(&self, spec: &RunSpec, window_us: u64) -> Option<EditOutcome> {
         let is_same_config = (&spec.variant, &spec.settings) == (&self.spec.variant, &self.spec.settings);
         let start =
             if is_same_config { None } else { Some(Session::at_start(self.session.lab(), spec).ok()?) };
@@ -424,17 +425,21 @@ impl CauseSearch {
         }
         let may_fail =
             |verdict| matches!(verdict, PropertyVerdict::Violated { .. } | PropertyVerdict::GaveUp { .. });
-        let is_prevented = !may_fail(verdict)
-            && !may_fail(verdict_at(self.until_us.saturating_add(self.delay_window_us()))?);
+        let is_prevented =
+            !may_fail(verdict) && !may_fail(verdict_at(self.until_us.saturating_add(window_us))?);
         is_prevented.then_some(EditOutcome::Prevented)
     }
 
-    /// Returns the time to simulate past the original violation, in microseconds.
-    fn delay_window_us(&self) -> u64 {
-        if CheckPlan::new(self.session.variant(), self.session.settings()).is_finite {
+    /// Returns the time to simulate past the original violation after `changes`, in microseconds.
+    fn delay_window_us(&self, changes: &[CounterfactualEdit]) -> u64 {
+        let (variant, settings) = (self.session.variant(), self.session.settings());
+        if CheckPlan::new(variant, settings).is_finite {
             // One lost request postpones the final reads by a timeout and a quiet period. An earlier violation does not
             // depend on them, so its replays stay short.
             self.until_us.saturating_mul(2).clamp(DELAY_WINDOW_US, FINAL_READS_US)
+        } else if matches!(changes, [CounterfactualEdit::DropMessage(_)]) {
+            // The sender retries after a timeout, which the settling time covers.
+            liveness_timeout_us(variant, settings)
         } else {
             DELAY_WINDOW_US
         }

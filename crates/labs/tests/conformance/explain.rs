@@ -18,6 +18,7 @@ use super::{qualified_name, sample, variants};
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_causes_are_necessary_and_minimal),
     once!(event_that_only_shifts_the_violation_is_no_cause),
+    once!(message_that_is_retried_is_no_cause),
     once!(deciding_setting_is_named_beside_the_fault),
     once!(suggested_variant_has_the_rule_and_tolerates_the_faults),
 ];
@@ -42,6 +43,20 @@ fn event_that_only_shifts_the_violation_is_no_cause() {
         "{factors:#?}"
     );
     assert!(!factors.iter().any(|(_, text)| text.contains("Join")), "{factors:#?}");
+}
+
+/// Each is sent again, and the same violation follows 0.6 to 0.8 s later.
+fn message_that_is_retried_is_no_cause() {
+    for (spec, id, message) in [
+        ("ring:mod-n;r1;s2", "one-owner", "JoinRequest"),
+        ("detector:tcp-check;r1;s1;@1182000do.n3.hang", "completeness", "“SYN”"),
+    ] {
+        let factors = factors(spec, id);
+        assert!(
+            !factors.is_empty() && !factors.iter().any(|(_, text)| text.contains(message)),
+            "{factors:#?}"
+        );
+    }
 }
 
 fn deciding_setting_is_named_beside_the_fault() {
