@@ -13,6 +13,10 @@ pub enum Behavior {
     Panic,
     /// Logs `no handler` and exits with status 1.
     Exit,
+    /// Exits with status 0.
+    Return,
+    /// Exits like Maelstrom's Go library when a message from `Send` is answered.
+    UnhandledReply,
     /// Prints `hello` on standard output.
     NotJson,
     /// Loops for ever.
@@ -43,6 +47,8 @@ impl Behavior {
                 PANIC,
             ),
             Self::Exit => ("no handler\n", FATAL),
+            Self::Return => ("", "(call $exit (i32.const 0))"),
+            Self::UnhandledReply => ("No handler for {\"body\":{\"in_reply_to\":0}}\n", FATAL),
             Self::NotJson => ("hello\n", "(call $print (i32.const 1))"),
             Self::BusyLoop => ("", "(loop (br 0))"),
             Self::Deadlock => ("fatal error: all goroutines are asleep - deadlock!\n", PANIC),

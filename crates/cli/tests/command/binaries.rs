@@ -95,6 +95,8 @@ fn each_failure_names_the_node_the_step_and_a_remedy() {
     for (behavior, cause, remedy) in [
         (Behavior::Panic, "nil map (main.go:42)", "build again"),
         (Behavior::Exit, "status 1, after logging “no handler”", "keep reading"),
+        (Behavior::Return, "status 0", "main must not return"),
+        (Behavior::UnhandledReply, "without a msg_id", "RPC instead of Send"),
         (Behavior::NotJson, "“hello”", "standard error"),
         (Behavior::BusyLoop, "busy loop", "sleep"),
         (Behavior::Deadlock, "deadlocked", "mutex"),

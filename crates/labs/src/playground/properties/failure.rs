@@ -1,6 +1,6 @@
 //! Says why a program stopped, and what to do about it.
 
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
 use faultscope_sandbox::{Failure, FailureKind};
 
@@ -33,7 +33,7 @@ fn describe_stop(stop: &Stop, lang: Lang) -> String {
     };
     let (text, detail): (_, &str) = match stop {
         Stop::Panic(message) => (strings::PANIC, message),
-        Stop::Exit(status, line) => (strings::EXIT, &format!("{status}{}", last_logged(line))),
+        Stop::Exit(status, line) => (exit_text(*status, line), &format!("{status}{}", last_logged(line))),
         Stop::Deadlock => (strings::DEADLOCK, ""),
         Stop::Thread => (strings::THREAD, ""),
         Stop::FileOrNetwork(message) => (strings::FILE_OR_NETWORK, message),
@@ -49,4 +49,16 @@ fn describe_stop(stop: &Stop, lang: Lang) -> String {
         Stop::Unavailable => (strings::UNAVAILABLE, ""),
     };
     text.fill(lang, &[("detail", detail)])
+}
+
+/// Chooses the advice for an exit, given the last line of standard error.
+fn exit_text(status: u32, line: &str) -> LocalizedText {
+    // Maelstrom's Go library answers a message from `Send` with this id, and then takes the answer for a request.
+    if line.contains("No handler for") && line.contains(r#""in_reply_to":0"#) {
+        strings::EXIT_UNHANDLED_REPLY
+    } else if status == 0 {
+        strings::EXIT_SUCCESS
+    } else {
+        strings::EXIT
+    }
 }
