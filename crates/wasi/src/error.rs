@@ -30,7 +30,7 @@ pub enum ModuleError {
     /// A module for another environment, such as `wasm32-unknown-unknown`.
     #[error("the module was not built for WASI")]
     NotWasi,
-    /// A library (a WASI reactor), which has no `_start` function.
+    /// A library, which has no `_start` function: a WASI reactor, or the archive of a Go package other than `main`.
     #[error("the module has no `_start` function")]
     NoStart,
     /// An import, as `module.name`, that WASI preview 1 does not define with that type.

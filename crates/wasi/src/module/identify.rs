@@ -43,6 +43,7 @@ fn check_header(bytes: &[u8]) -> Result<(), ModuleError> {
             ModuleError::NativeExecutable("macOS")
         }
         [b'M', b'Z', ..] => ModuleError::NativeExecutable("Windows"),
+        _ if bytes.starts_with(b"!<arch>") => ModuleError::NoStart,
         _ if bytes.len() > MAX_MODULE_BYTES => ModuleError::TooLarge,
         [0, b'a', b's', b'm', _, _, 1, 0, ..] => ModuleError::Component,
         [0, b'a', b's', b'm', ..] => return Ok(()),

@@ -15,6 +15,7 @@ fn other_files_are_identified() {
         (b"\xcf\xfa\xed\xfe", NativeExecutable("macOS")),
         (b"MZ\x90\0", NativeExecutable("Windows")),
         (b"package main\n", SourceText),
+        (b"!<arch>\n__.PKGDEF\0", NoStart),
         (b"", NotWebAssembly),
         (b"PK\x03\x04\0", NotWebAssembly),
         (b"\0asm\x0d\0\x01\0", Component),
