@@ -324,6 +324,22 @@ impl Tracer<'_> {
         }
     }
 
+    /// Adds the point at which a server stopped answering before the request `last`, as after it fails to release a mutex:
+    /// its last answer, and the next request.
+    fn first_unanswered(&mut self, last: &Exchange) {
+        let received = self
+            .transcript
+            .exchanges
+            .iter()
+            .filter(|it| it.request.server == last.request.server && it.received <= last.received);
+        let answered = received.clone().filter(|it| it.answered.is_some()).max_by_key(|it| it.received);
+        let since = answered.and_then(|it| it.received);
+        let unanswered = received.filter(|it| it.received > since).min_by_key(|it| it.received);
+        for exchange in answered.into_iter().chain(unanswered) {
+            self.exchange(exchange);
+        }
+    }
+
     /// Traces a liveness failure to the latest answers: of `node`, to requests of this `kind`, or else of every
     /// server.
     fn unmet_goal(&mut self, servers: &[NodeId], node: Option<NodeId>, kind: Option<&str>) {
@@ -337,6 +353,9 @@ impl Tracer<'_> {
             servers.iter().filter(|&&id| node.is_none_or(|node| node == id)).filter_map(latest).collect();
         for exchange in &answers {
             self.exchange(exchange);
+        }
+        if let Some(unanswered) = answers.iter().find(|it| it.received.is_some() && it.answered.is_none()) {
+            self.first_unanswered(unanswered);
         }
         let counts = answers.iter().filter(|it| it.request.operation == Operation::ReadCounter);
         let behind = counts.min_by_key(|it| observed(it)).map(|it| it.request.server);

@@ -213,3 +213,21 @@ fn efficiency_matches_the_analysis_of_a_direct_broadcast() {
         }
     }
 }
+
+#[test]
+fn a_server_that_stops_answering_is_traced_to_its_last_answer() {
+    let source = "let isLocked = false;
+        export function onMessage(node, msg) {
+            if (!isLocked) node.reply(msg, { type: `${msg.body.type}_ok`, messages: [] });
+            isLocked ||= msg.body.type === 'broadcast';
+        }";
+    let run = format!("{};servers=1;conventions=maelstrom", spec("broadcast", source));
+    let mut session = faultscope_labs::open(&run).unwrap();
+    session.advance(300_000_000, 10_000);
+    let property = session.properties().iter().find(|property| property.id == "final-reads").unwrap();
+    let steps = FailureReport::of_violation(&session, property, Lang::En).unwrap().steps;
+    let labels = Vec::from_iter(steps.iter().map(|step| &step.text));
+    assert_eq!(steps.len(), 3, "{labels:#?}");
+    assert!(labels[0].contains("answers") && labels[1].contains("gets no answer"), "{labels:#?}");
+    assert!(steps[1].at_us < 1_000_000 && steps[2].at_us > 10_000_000, "{labels:#?}");
+}
