@@ -27,6 +27,8 @@ pub enum Behavior {
     Thread,
     /// Exits like a Go program that cannot open `node.log`.
     OpenFile,
+    /// Panics like a Go program that needs a home directory.
+    HomeDirectory,
     /// Asks for 2 GiB of memory.
     OutOfMemory,
 }
@@ -57,6 +59,7 @@ impl Behavior {
                 "(call $print (i32.const 2)) unreachable",
             ),
             Self::OpenFile => ("open node.log: Bad file number\n", FATAL),
+            Self::HomeDirectory => ("panic: $HOME is not defined\n", PANIC),
             Self::OutOfMemory => ("", "(drop (memory.grow (i32.const 32768))) unreachable"),
         }
     }

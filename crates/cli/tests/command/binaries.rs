@@ -102,6 +102,7 @@ fn each_failure_names_the_node_the_step_and_a_remedy() {
         (Behavior::Deadlock, "deadlocked", "mutex"),
         (Behavior::Thread, "threads are out of scope", "use Go"),
         (Behavior::OpenFile, "open node.log", "in memory"),
+        (Behavior::HomeDirectory, "$HOME", "environment variables"),
         (Behavior::OutOfMemory, "out of memory", "Look for"),
     ] {
         let file = temp_file("faulty.wasm", &modules::go(behavior));

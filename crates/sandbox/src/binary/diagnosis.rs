@@ -3,8 +3,10 @@
 use super::Stop;
 use super::streams::{QUOTE_CHARS, shorten};
 
-/// Parts of the errors that Go and Rust return for a file or socket under WASI, in lower case.
-const IO_ERRORS: [&str; 6] = [
+/// Parts of the errors that Go and Rust return for a file, a user's directory or a socket under WASI, in lower case.
+const IO_ERRORS: [&str; 8] = [
+    "$home is not defined",
+    "$home are defined",
     "bad file number",
     "no such file or directory",
     "pre-opened file",
