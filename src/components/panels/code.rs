@@ -341,5 +341,7 @@ fn action_list(session: &Session, props: &PanelProps) -> Html {
         let label = format!("{} {}", format_seconds(at_us), session.with_node_names(&action, props.lang));
         html! { <button type="button" class="text-btn" {onclick}>{ label }</button> }
     });
-    html! { <div class="code-actions code-faults">{ for items }</div> }
+    // The report above may be of another run.
+    let label = session.run().actions().first().map(|_| strings::CODE_DISPLAYED_RUN.get(props.lang));
+    html! { <div class="code-actions code-faults">{ label }{ for items }</div> }
 }
