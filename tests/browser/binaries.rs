@@ -45,6 +45,8 @@ fn find_panic(page: &mut Page) {
     wait_for_text(page, ".code-find", "Find a bug");
     page.click(".code-find");
     wait_for_text(page, ".bug-search .found", "nil map");
+    page.fast_forward_until("document.querySelector('.code-call').textContent.includes('has stopped')");
+    assert_eq!(page.eval("document.querySelectorAll('.code-panel .found').length"), 1);
 }
 
 fn dropped_binary_runs_as_it_does_natively() {

@@ -234,7 +234,7 @@ impl Component for CodePanel {
                 }
                 <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
                 { action_list(&session, ctx.props()) }
-                { current_step::view(&session, lang) }
+                { current_step::view(&session, check.and_then(Check::failure).as_deref(), lang) }
                 if contents.is_binary { { binary::details(&contents.text, lang) } }
             </section>
         }

@@ -1,5 +1,6 @@
 //! What the program did in the step at the cursor.
 
+use faultscope_controller::view::failure::Failure;
 use faultscope_framework::lab::coding_task::HandlerCall;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
@@ -16,8 +17,8 @@ pub(super) fn call(session: &Session, lang: Lang) -> Option<HandlerCall> {
     call
 }
 
-/// Renders the step's input, log and error.
-pub(super) fn view(session: &Session, lang: Lang) -> Html {
+/// Renders the step's input, log and error. The error is omitted if the `reported` failure already quotes it.
+pub(super) fn view(session: &Session, reported: Option<&Failure>, lang: Lang) -> Html {
     let [label, ran, stopped, idle] = if session.settings().binary_digest().is_some() {
         [strings::BINARY_STEP, strings::BINARY_RAN, strings::BINARY_STOPPED, strings::BINARY_IDLE]
     } else {
@@ -34,6 +35,7 @@ pub(super) fn view(session: &Session, lang: Lang) -> Html {
             None => message,
         });
         let title = if error.is_some() { stopped } else { ran };
+        let error = error.filter(|error| !reported.is_some_and(|failure| failure.message.contains(error)));
         let title = title
             .fill(lang, &[("step", &step), ("node", &session.node_name(node, lang)), ("handler", handler)]);
         html! {
