@@ -25,7 +25,7 @@ use faultscope_framework::run::playback::Playback;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use lessons::CurrentLesson;
-use player::Player;
+use player::{AfterLoading, Player};
 use publish::Cause;
 
 use crate::comparison::ComparisonRun;
@@ -154,9 +154,8 @@ impl Controller {
         self.open_comparison();
         // Dropping a binary acts like *Run*.
         let is_binary = self.run.read().settings().binary_digest().is_some();
-        self.start_loading(
-            is_binary && !self.environment.is_embedded && self.lesson.state == LessonState::About,
-        );
+        let plays = is_binary && !self.environment.is_embedded && self.lesson.state == LessonState::About;
+        self.start_loading(if plays { AfterLoading::Play } else { AfterLoading::Stay });
         self.start_opening();
         if std::mem::take(&mut self.resumes_playback) {
             self.play();

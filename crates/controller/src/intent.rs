@@ -142,6 +142,8 @@ pub enum Intent {
     OpenAndPlay(String),
     /// Opens a run spec of the same lab at its cursor, or plays it from the start if it has none.
     ShowRun(String),
+    /// Opens a run spec of the same lab, simulates it up to its cursor, and moves back to this step.
+    ShowRunAt(String, u64),
     /// Plays the displayed run from the start with another program, given as the value of the code setting.
     RunProgram(String),
     /// Highlights an item wherever it appears, or clears the highlight.

@@ -8,6 +8,7 @@ use faultscope_sim::{Action, ScheduledAction};
 
 use super::Controller;
 use super::lessons::CurrentLesson;
+use super::player::AfterLoading;
 use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
@@ -124,8 +125,8 @@ impl Controller {
         self.play_animation(animation);
     }
 
-    /// Opens a run at its cursor, or plays it from the start if it has none.
-    pub(super) fn show_spec(&mut self, text: &str) {
+    /// Opens a run and loads it up to its cursor.
+    pub(super) fn show_spec(&mut self, text: &str, next: AfterLoading) {
         self.notice = None;
         let mut session = match faultscope_labs::catalogue::open_at_start(text) {
             Ok(session) => session,
@@ -135,14 +136,14 @@ impl Controller {
         session.continue_loading(session.step_budget(MAX_STEPS_PER_FRAME));
         self.lesson = CurrentLesson::default();
         self.push_run(session);
-        self.start_loading(true);
+        self.start_loading(next);
         self.after_edit();
     }
 
     /// Plays the displayed run with another program, and reports the actions that no longer apply.
     pub(super) fn run_program(&mut self, code: String) {
         let (spec, omitted) = reopen::spec_with_program(&self.run.read(), code);
-        self.show_spec(&spec.to_string());
+        self.show_spec(&spec.to_string(), AfterLoading::Play);
         self.notice = self.notice.take().or(self.omission_notice(&omitted));
     }
 

@@ -12,6 +12,16 @@ use crate::notice::Notice;
 use crate::speed::{self, FrameClock};
 use crate::view::violations;
 
+/// What follows once a run has loaded up to its link's cursor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum AfterLoading {
+    Stay,
+    /// Playback starts, if the cursor is at the start.
+    Play,
+    /// The cursor moves back to this step.
+    Seek(u64),
+}
+
 /// The movement of the cursor and its timing.
 pub(super) struct Player {
     pub(super) playback: Playback,
@@ -19,8 +29,7 @@ pub(super) struct Player {
     pub(super) speed: i32,
     /// Whether the user has set the speed. Until then, playback is paced.
     pub(super) is_speed_chosen: bool,
-    /// Whether the run that is loading then plays, if its cursor is at the start.
-    plays_when_loaded: bool,
+    after_loading: AfterLoading,
     pub(super) clock: FrameClock,
     pub(super) motion: MotionClock,
     /// Whether the page has been asked for a frame that has not yet come.
@@ -34,7 +43,7 @@ impl Default for Player {
             pending_search: None,
             speed: speed::DEFAULT_SPEED,
             is_speed_chosen: false,
-            plays_when_loaded: false,
+            after_loading: AfterLoading::Stay,
             clock: FrameClock::default(),
             motion: MotionClock::default(),
             is_frame_pending: false,
@@ -78,10 +87,9 @@ impl Controller {
         }
     }
 
-    /// Simulates up to the link's cursor, over several frames if necessary. If that is the start and `plays` is set,
-    /// playback follows.
-    pub(super) fn start_loading(&mut self, plays: bool) {
-        self.player.plays_when_loaded = plays;
+    /// Simulates up to the link's cursor, over several frames if necessary.
+    pub(super) fn start_loading(&mut self, next: AfterLoading) {
+        self.player.after_loading = next;
         self.player.playback.set_target(PlaybackTarget::LinkCursor);
         self.advance_playback(0);
     }
@@ -184,8 +192,10 @@ impl Controller {
     pub(super) fn advance_playback(&mut self, real_us: u64) -> TickOutcome {
         let Player { speed, is_speed_chosen, .. } = self.player;
         let (was_animating, was_searching) = (self.player.is_animating(), self.player.is_searching());
-        let plays_next = self.player.plays_when_loaded
-            && matches!(self.player.playback.target(), PlaybackTarget::LinkCursor);
+        let next = match self.player.playback.target() {
+            PlaybackTarget::LinkCursor => self.player.after_loading,
+            _ => AfterLoading::Stay,
+        };
         let follows_speed = was_animating && is_speed_chosen && self.lesson.state.active().is_some();
         let real_us = if follows_speed { speed::scale_animation_us(real_us, speed) } else { real_us };
         self.player.playback.set_paced(self.player.is_paced());
@@ -217,7 +227,12 @@ impl Controller {
                     self.notice = Some(notification.into());
                 }
                 let has_failed = self.stops_at_failures() && failure_after(&self.run.read(), 0).is_some();
-                if plays_next && !has_failed && self.run.read().step() <= self.run.read().boot_steps() {
+                if let AfterLoading::Seek(step) = next {
+                    self.run.edit(|session| session.seek_step(step));
+                } else if next == AfterLoading::Play
+                    && !has_failed
+                    && self.run.read().step() <= self.run.read().boot_steps()
+                {
                     self.play();
                 }
             }

@@ -160,6 +160,17 @@ fn long_run_loads_over_several_frames_and_can_be_interrupted() {
 }
 
 #[test]
+fn step_chosen_while_a_run_loads_keeps_the_later_steps() {
+    let run = format!("{};t900", run_of(Behavior::Ticker));
+    let mut page = Page::open("playground:echo;t1");
+    page.send(Intent::ShowRun(run.clone()));
+    assert!(page.session().is_loading());
+    page.send(Intent::ShowRunAt(run, 20));
+    page.settle();
+    assert_eq!((page.session().step(), page.session().len(), page.is_playing()), (20, 900, false));
+}
+
+#[test]
 fn worker_refuses_a_missing_or_different_file() {
     let run = first_run(lab(), "echo", &"b".repeat(64));
     assert_eq!(validate_spec(run.clone()), Ok(run.clone()), "the page should go on to ask for the file");

@@ -14,6 +14,8 @@ use faultscope_sim::StepKind::{self, Crash, Deliver, Lost};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
 use serde_json::Value;
 
+use crate::driver::Page;
+
 /// Returns the first failure without faults, as the page receives it.
 fn find_bug(challenge: &str) -> (Failure, Session) {
     let failure = (0..DEFAULT_SEEDS).find_map(|seed| {
@@ -119,6 +121,9 @@ fn step_of_a_run_that_is_no_longer_shown_reopens_it() {
     let mut fixed = failure.run.clone();
     code_setting::set(&mut fixed, code_setting::SOLUTION.to_owned());
     assert!(!failure.is_shown(&faultscope_labs::open(&fixed.to_string()).unwrap()));
-    let Intent::ShowRun(run) = failure.show_step(failure.steps[0].number, false) else { panic!() };
-    assert_eq!(faultscope_labs::open(&run).unwrap().step(), failure.steps[0].number);
+    let mut page = Page::open(&fixed.to_string());
+    page.send(failure.show_step(failure.steps[0].number, false));
+    page.settle();
+    assert_eq!(page.session().step(), failure.steps[0].number);
+    assert!(failure.is_shown(&page.session()), "the run should reach the failure");
 }

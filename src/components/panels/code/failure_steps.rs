@@ -26,7 +26,7 @@ pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> 
     let history = failure.history_property(session).filter(|_| is_shown).map(|id| {
         html! { <FailureHistory panel={props.clone()} property={id} run={failure.run.to_string()} /> }
     });
-    let show_button = failure.run.cursor.filter(|_| !is_shown).map(|step| {
+    let show_button = failure.run.cursor.filter(|_| !is_shown && !session.is_loading()).map(|step| {
         let intent = failure.show_step(step, is_shown);
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
         html! { <li><button type="button" class="btn code-show-failure" {onclick}>{ strings::CODE_SHOW_FAILURE.get(props.lang) }</button></li> }
