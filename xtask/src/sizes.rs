@@ -21,10 +21,10 @@ use crate::{brotli, chunks, workspace};
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.
 const TRANSFER_BUDGETS: [(&str, &[&str], usize); 4] = [
-    ("home", &["home"], 165_000),
-    ("lab, first render", &["runs", "LAB"], 610_000),
-    ("lab with panels", &["runs", "panels", "LAB"], 740_000),
-    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 845_000),
+    ("home", &["home"], 162_000),
+    ("lab, first render", &["runs", "LAB"], 609_000),
+    ("lab with panels", &["runs", "panels", "LAB"], 737_000),
+    ("lab with a binary", &["runs", "editor", chunks::BINARY_CHUNK, "LAB"], 839_000),
 ];
 
 /// Budget for the `<fault-scope>` script plus one poster, after Brotli compression.
