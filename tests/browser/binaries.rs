@@ -9,7 +9,7 @@ use super::lab_page::{final_hash, native_session, reload, text_content};
 use super::single_file::open_single_file;
 
 checks![
-    Once(dropped_binary_runs_as_it_does_natively, Quick),
+    Once(dropped_binary_runs_as_it_does_natively, MainPath),
     Once(link_asks_for_its_file_and_refuses_another),
     Once(search_can_be_stopped_and_a_rebuilt_file_keeps_the_faults),
     Once(storage_keeps_only_recent_files),

@@ -1,4 +1,4 @@
-//! The main paths of every lab and the playground, which make up most of the quick tier.
+//! The main paths of every lab and the playground, which also run on the development site.
 
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
@@ -13,9 +13,9 @@ use super::lab_page::{
 };
 
 checks![
-    EveryLab(run_plays_crashes_rewinds_and_is_shared, Quick),
-    EveryLab(first_lesson_plays_to_its_end, Quick),
-    Once(playground_has_the_paths_of_a_lab, Quick)
+    EveryLab(run_plays_crashes_rewinds_and_is_shared, MainPath),
+    EveryLab(first_lesson_plays_to_its_end, MainPath),
+    Once(playground_has_the_paths_of_a_lab, MainPath)
 ];
 
 /// An expression that is true if the diagram's canvas is not blank.

@@ -13,7 +13,7 @@ checks![
     Once(view_choice_is_persisted_and_reversible),
     Once(page_keys_drive_lesson_in_presentation_mode),
     Once(first_question_fits_smallest_phone),
-    Once(first_time_visitor_completes_goal_on_phone, Quick)
+    Once(first_time_visitor_completes_goal_on_phone, MainPath)
 ];
 
 /// A script that makes the user a first-time visitor.

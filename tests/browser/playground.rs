@@ -12,7 +12,7 @@ checks![
     Once(failure_beyond_the_challenge_opens_on_request),
     Once(report_is_scrolled_into_view_on_a_phone),
     Once(draft_survives_reloads_and_links),
-    Once(errors_and_limits_are_shown_with_their_line, Quick),
+    Once(errors_and_limits_are_shown_with_their_line, MainPath),
     Once(programs_have_native_fingerprints),
     Once(other_labs_load_neither_interpreter_nor_editor),
     Once(single_file_finds_a_bug),

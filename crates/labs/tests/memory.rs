@@ -37,7 +37,7 @@ fn snapshot_estimate_matches_allocation() {
     for spec in specs {
         let session = faultscope_labs::catalogue::open_at_start(&spec);
         let mut run = session.unwrap_or_else(|error| panic!("{spec}: {error}")).run().clone();
-        let steps = run.play_until(u64::MAX, by_tier(12_000, 20_000, 200_000));
+        let steps = run.play_until(u64::MAX, by_tier(20_000, 200_000));
         let (_, estimated) = run.snapshot_usage();
         // Keep the head alive, so that memory it shares with the snapshots is not counted.
         let _head = run.head().clone();

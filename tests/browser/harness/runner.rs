@@ -9,11 +9,10 @@ use std::{env, thread};
 
 use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
-use faultscope_testing::Tier;
 use libtest_mimic::{Arguments, Trial};
 
 use super::browser::{Browser, SUPERVISOR_ARG, supervise};
-use super::tier::is_exhaustive;
+use super::tier::{is_exhaustive, is_main_paths_only};
 
 /// Labs with contrasting layouts and message patterns.
 const SAMPLE_LABS: [&str; 3] = ["raft", "ring", "queue"];
@@ -30,8 +29,8 @@ pub(crate) struct Check {
     /// The function's path, including the crate name.
     pub(crate) path: &'static str,
     pub(crate) scope: Scope,
-    /// The lowest tier that runs the check.
-    pub(crate) tier: Tier,
+    /// Whether the check also runs on the development site.
+    pub(crate) is_main_path: bool,
 }
 
 /// A test function and the labs that it runs on.
@@ -47,14 +46,16 @@ pub(crate) enum Scope {
 
 /// Defines a module's `CHECKS` from a list of `Scope(function)`. An unlisted function is reported as dead code.
 ///
-/// `Scope(function, Quick)` also runs in the quick tier, and so must pass on the development site, which has no
-/// chunks, service worker or single-file build.
+/// `Scope(function, MainPath)` must also pass on the development site, which has no chunks, service worker or
+/// single-file build.
 macro_rules! checks {
-    ($($scope:ident($function:ident $(, $tier:ident)?)),+ $(,)?) => {
+    (@is_main_path) => { false };
+    (@is_main_path MainPath) => { true };
+    ($($scope:ident($function:ident $(, $mark:ident)?)),+ $(,)?) => {
         pub(crate) const CHECKS: &[$crate::harness::Check] = &[$($crate::harness::Check {
             path: concat!(module_path!(), "::", stringify!($function)),
             scope: $crate::harness::Scope::$scope($function),
-            tier: [$(faultscope_testing::Tier::$tier,)? faultscope_testing::Tier::Full][0],
+            is_main_path: $crate::harness::checks!(@is_main_path $($mark)?),
         }),+];
     };
 }
@@ -73,7 +74,8 @@ pub(crate) fn run(modules: &[&[Check]]) -> ExitCode {
     if !args.nocapture {
         capture_panics();
     }
-    let checks = modules.iter().copied().flatten().filter(|check| check.tier <= Tier::current());
+    let checks =
+        modules.iter().copied().flatten().filter(|check| check.is_main_path || !is_main_paths_only());
     let conclusion = libtest_mimic::run(&args, checks.flat_map(trials).collect());
     Browser::shut_down();
     let mut durations = DURATIONS.lock().unwrap();

@@ -53,7 +53,7 @@ impl Tab {
 
 #[test]
 fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
-    let count = faultscope_testing::by_tier(1, 1, usize::MAX);
+    let count = faultscope_testing::by_tier(1, usize::MAX);
     let mut failures = Vec::new();
     for lab in faultscope_labs::all_labs() {
         let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));

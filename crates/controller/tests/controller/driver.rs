@@ -58,7 +58,7 @@ pub(crate) fn lessons_of(lab: &Lab) -> impl Iterator<Item = Lesson> + use<> {
 
 /// Returns the labs for a test whose behaviour hardly depends on the lab.
 pub(crate) fn sample_labs() -> impl Iterator<Item = &'static Lab> {
-    LABS.iter().copied().take(faultscope_testing::by_tier(2, 6, usize::MAX))
+    LABS.iter().copied().take(faultscope_testing::by_tier(6, usize::MAX))
 }
 
 /// Opens the run of a history entry, as the application does.

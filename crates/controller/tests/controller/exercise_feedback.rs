@@ -195,7 +195,7 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
         result => problems.push(format!("{solution}: {result:?}")),
     }
     let mistakes = trials.mistakes();
-    let stride = mistakes.len().div_ceil(by_tier(1, 4, usize::MAX)).max(1);
+    let stride = mistakes.len().div_ceil(by_tier(4, usize::MAX)).max(1);
     let mut has_missed = false;
     for trial in mistakes.iter().step_by(stride) {
         match play(&mut page, trial, &solution) {
@@ -222,7 +222,7 @@ fn check_shard(shard: usize) {
             let mut found = Vec::new();
             if goal.progress.is_none() || !(1..=2).contains(&goal.hints.len()) {
                 found.push("the goal needs `progress` and one or two hints".to_owned());
-            } else if source.is_core || number % by_tier(8, 3, 1) == 0 {
+            } else if source.is_core || number % by_tier(3, 1) == 0 {
                 found = check_exercise(&lesson, index, source.is_core);
             }
             problems.extend(found.iter().map(|problem| format!("{}/{}: {problem}", lab.id, source.id)));

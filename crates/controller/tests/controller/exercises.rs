@@ -324,7 +324,7 @@ fn shown_solution_reaches_the_goal_but_does_not_solve_it() {
     for lab in LABS {
         let exercises = lessons_of(lab)
             .filter_map(|lesson| Some((lesson.steps.iter().position(|step| step.goal.is_some())?, lesson)));
-        for (index, lesson) in exercises.take(by_tier(1, 2, usize::MAX)) {
+        for (index, lesson) in exercises.take(by_tier(2, usize::MAX)) {
             let mut page = Page::open(&lesson_link(&lesson, index));
             assert!(page.lesson().has_open_goal() && !goal_status(&page).is_expired, "{}", lesson.id);
             page.send_lesson(LessonIntent::Solve);
@@ -353,7 +353,6 @@ fn on_call_step_hides_the_fault_until_the_diagram_is_revealed() {
         .iter()
         .flat_map(|lab| lessons_of(lab))
         .filter_map(|lesson| Some((lesson.steps.iter().position(|step| step.hides_diagram)?, lesson)))
-        .take(by_tier(1, usize::MAX, usize::MAX))
         .collect();
     assert!(!steps.is_empty(), "some lesson should have an on-call step");
     for (index, lesson) in steps {

@@ -69,7 +69,7 @@ fn lesson_animates_between_steps() {
 #[test]
 fn lessons_play_to_their_end_and_count_only_if_nothing_was_skipped() {
     for lab in LABS {
-        for source in lab.lessons.iter().take(by_tier(1, 2, usize::MAX)) {
+        for source in lab.lessons.iter().take(by_tier(2, usize::MAX)) {
             let mut page = Page::open_in(&link_at(lab, 10), Some(source.id), Environment::default());
             let steps = page.lesson().lesson().steps.clone();
             for index in 0..steps.len() {

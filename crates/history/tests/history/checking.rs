@@ -76,7 +76,7 @@ fn verify(history: &History) -> bool {
 #[test]
 fn verdicts_and_explanations_match_exhaustive_search() {
     use Workload::{AmbiguousAppend, Append, Cas, Unique};
-    let cases = by_tier(300, 2_000, 100_000);
+    let cases = by_tier(2_000, 100_000);
     for (workload, max_operations) in
         [(Cas(2), 24), (Cas(3), 24), (Cas(6), 24), (Unique, 20), (Append, 11), (AmbiguousAppend, 12)]
     {

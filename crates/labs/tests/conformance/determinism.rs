@@ -11,7 +11,7 @@ use faultscope_testing::by_tier;
 
 use super::harness::{Check, per_lab};
 use super::translations::example_values;
-use super::{qualified_name, sample, trial, variants};
+use super::{qualified_name, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(same_seed_gives_same_run),
@@ -56,9 +56,8 @@ fn node_digest_does_not_change_verdicts(lab: &'static Lab) {
         if properties.iter().all(|property| property.digest_fn.is_none()) {
             continue;
         }
-        let mut specs: Vec<String> = (1..=by_tier(1, 4, 40))
-            .map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string())
-            .collect();
+        let mut specs: Vec<String> =
+            (1..=by_tier(4, 40)).map(|seed| trial(lab, variant, seed, UNTIL_US).spec().to_string()).collect();
         if let Correctness::Naive { broken_by, .. } = variant.info().correctness {
             specs.push(broken_by.to_owned());
         }
@@ -154,7 +153,7 @@ fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
 /// No command is answered twice, or after its node has crashed. Each client command is given to every server,
 /// and all servers then crash and restart.
 fn commands_get_no_duplicate_or_post_crash_reply(lab: &'static Lab) {
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         for command in variant.commands().iter().filter(|command| command.target.is_client()) {
             let arguments = command.arguments.iter().map(|argument| example_values(argument.kind)[0].clone());
             let tokens: Vec<String> = std::iter::once(command.name.to_owned()).chain(arguments).collect();

@@ -24,8 +24,7 @@ fn with_disk_us(mut trial: Trial, disk_us: u64) -> Trial {
 fn instant_writes_hide_no_property(lab: &'static Lab) {
     let mut problems = Vec::new();
     for variant in variants(lab) {
-        let usual =
-            Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(2, 4, 20) * 1_000_000) };
+        let usual = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(4, 20) * 1_000_000) };
         let instant = with_disk_us(usual.clone(), 0).evaluate();
         let is_correct = variant.info().correctness == Correctness::Correct;
         for (usual, result) in usual.evaluate().properties.iter().zip(&instant.properties) {

@@ -9,7 +9,7 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::config_builder::build_config;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_sim::{Action, ActionTime, Run, ScheduledAction};
-use faultscope_testing::{Tier, by_tier};
+use faultscope_testing::by_tier;
 
 use super::harness::{Check, per_lab};
 use super::{trial, variants};
@@ -35,15 +35,12 @@ fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
                     at(restart_us, Action::Restart(node)),
                 ];
                 let faults = FaultPlan::Scheduled(actions);
-                let mut crashed = Trial { faults, until_us: restart_us + OBSERVED_US, ..fault_free.clone() };
+                let crashed = Trial { faults, until_us: restart_us + OBSERVED_US, ..fault_free.clone() };
                 if !crashed.violated_assumptions().expect("the actions should be valid").is_empty() {
                     continue;
                 }
-                if Tier::current() != Tier::Quick {
-                    crashed = crashed.with_settling_time();
-                }
                 count += 1;
-                let result = crashed.evaluate();
+                let result = crashed.with_settling_time().evaluate();
                 problems
                     .extend(result.violations().map(|violated| format!("{}: {}", violated.id, result.run)));
             }

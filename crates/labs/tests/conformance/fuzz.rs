@@ -45,10 +45,9 @@ fn seed_corpus(lab: &'static Lab) -> Vec<String> {
 
 /// Mutates run specs, lessons, packed links and run files. The labs share the total number of inputs.
 fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
-    let inputs = by_tier(2_000_u64, 20_000, 1_000_000).div_ceil(faultscope_labs::LABS.len() as u64);
+    let inputs = by_tier(20_000_u64, 1_000_000).div_ceil(faultscope_labs::LABS.len() as u64);
     let specs = seed_corpus(lab);
-    let packed: Vec<String> =
-        specs.iter().take(by_tier(2, usize::MAX, usize::MAX)).map(|text| packed_link(text)).collect();
+    let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
     let lessons: Vec<&str> = lab.lessons.iter().map(|lesson| lesson.text).collect();
     let first = variants_before(lab) * inputs;
     let mut stats = FuzzStats::default();
@@ -186,7 +185,7 @@ fn expensive_specs_open_incrementally(lab: &'static Lab) {
         })
         .collect();
     // A stride of five rotates through the four kinds of spec.
-    for text in all.iter().step_by(by_tier(5, 3, 1)) {
+    for text in all.iter().step_by(by_tier(3, 1)) {
         let session = faultscope_labs::catalogue::open_incrementally(text)
             .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
         assert!(session.len() <= OPEN_STEP_BUDGET, "{text:.120}: {} steps at once", session.len());

@@ -34,7 +34,7 @@ fn last_goal(lab: &'static Lab, text: &str) -> Option<(Assignment, Player, Sessi
 
 /// The grader replays without a session, so it could see other states than the page does.
 fn grading_agrees_with_the_lessons(lab: &'static Lab) {
-    for source in lab.lessons.iter().take(by_tier(2, usize::MAX, usize::MAX)) {
+    for source in lab.lessons {
         let Some((assignment, player, session)) = last_goal(lab, source.text) else { continue };
         let grade = |text: &str| assignment.grade(&link::decode_link(text).expect("the link should decode"));
         assert_eq!(grade(&assignment.link()), Grade::Missed, "{}", source.id);
@@ -110,7 +110,7 @@ fn only_the_flaw_reaches_the_goal(lab: &'static Lab) {
         for cheat in cheats(&stored) {
             // Whatever exceeds the budget is refused, however long it is simulated.
             if !cheat.actions.iter().all(|scheduled| goal.allows_action(&scheduled.action))
-                && by_tier(true, true, false)
+                && by_tier(true, false)
             {
                 continue;
             }

@@ -10,7 +10,6 @@ use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Scene, Shape};
-use faultscope_testing::by_tier;
 
 use crate::harness::{Check, once, per_lab};
 
@@ -140,7 +139,7 @@ fn assert_legible(viewings: &[(String, Viewing)]) {
 }
 
 fn lessons_label_their_messages(lab: &'static Lab) {
-    let lessons = lab.lessons.iter().take(by_tier(1, usize::MAX, usize::MAX));
+    let lessons = lab.lessons.iter();
     assert_legible(&lessons.flat_map(|source| view_lesson(lab, source.text)).collect::<Vec<_>>());
 }
 

@@ -20,7 +20,7 @@ use serde_json::Value;
 
 use super::harness::{Check, once, per_lab};
 use super::layout::layout_problems;
-use super::{has_workload, reference_lab, sample, trial, variants};
+use super::{has_workload, reference_lab, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),
@@ -79,7 +79,7 @@ fn lessons_have_a_recap_and_no_unchecked_numerals(lab: &'static Lab) {
 }
 
 fn handouts_have_every_placeholder_filled(lab: &'static Lab) {
-    for (source, lesson) in sample(lessons(lab)) {
+    for (source, lesson) in lessons(lab) {
         for lang in Lang::ALL {
             let options = RenderOptions { lang, ..RenderOptions::default() };
             let html = export::lesson_handout(lab, &lesson, &options, export::Answers::Included);
@@ -223,7 +223,7 @@ fn renamed_fields_are_gone_from_states(lab: &'static Lab) {
             ([key, rest @ ..], _) => state.get(key).is_some_and(|it| contains(it, rest, value)),
         }
     }
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let spec = trial(lab, variant, 1, 3_000_000).spec();
         let mut session = faultscope_labs::open_spec(&spec).expect("the run should open");
         session.play_ahead(3_000_000, 1_000);
@@ -404,7 +404,7 @@ fn event_export_is_complete_and_causal(lab: &'static Lab) {
         "boot", "deliver", "timer", "command", "reply", "durable", "lost", "crash", "restart", "pause",
         "resume", "fault",
     ];
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 6, UNTIL_US).spec();
         let session = play(&text);
         let last = session.run().steps_until(UNTIL_US);
@@ -471,7 +471,7 @@ fn partial_state_agrees_with_state(lab: &'static Lab) {
 }
 
 fn state_and_history_exports_are_consistent(lab: &'static Lab) {
-    for variant in sample(variants(lab)) {
+    for variant in variants(lab) {
         let text = trial(lab, variant, 8, UNTIL_US).spec();
         let session = play(&text);
         let last = session.len();

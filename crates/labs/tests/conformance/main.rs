@@ -42,7 +42,6 @@ use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::{Lab, Variant};
 use faultscope_labs::LABS;
-use faultscope_testing::Tier;
 
 /// Simulations run 10 to 20% faster with this allocator than with glibc's.
 #[global_allocator]
@@ -83,15 +82,6 @@ fn main() -> ExitCode {
 
 fn variants(lab: &Lab) -> impl Iterator<Item = &'static dyn Variant> {
     lab.variants.iter().copied()
-}
-
-/// Returns all items or, in the quick tier, only the first and the last, which are usually a correct and a naive variant.
-fn sample<T>(items: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
-    let mut items: Vec<T> = items.collect();
-    if Tier::current() == Tier::Quick && items.len() > 2 {
-        items.drain(1..items.len() - 1);
-    }
-    items.into_iter()
 }
 
 /// Counts the variants of earlier labs in the catalogue, so that each lab can derive distinct seeds.

@@ -15,7 +15,6 @@ use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, Play
 use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, Property};
-use faultscope_testing::by_tier;
 
 use crate::harness::{Check, once, per_lab};
 use crate::pacing_recording::{Event, MAX_PLAYING_US, Recording};
@@ -144,7 +143,7 @@ fn direct_controls_can_be_followed(lab: &'static Lab) {
         ControlKind::Button(actions) if !actions.is_empty() => Some(actions),
         _ => None,
     });
-    for actions in buttons.take(by_tier(1, usize::MAX, usize::MAX)) {
+    for actions in buttons {
         let mut session = start.fork();
         for action in actions {
             session.apply_action(action.clone()).expect("the control's action should apply");

@@ -15,7 +15,7 @@ use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
-use faultscope_testing::{Tier, by_tier};
+use faultscope_testing::by_tier;
 
 use super::harness::{Check, per_lab};
 use super::{has_workload, is_reference, qualified_name, trial, variants};
@@ -56,10 +56,10 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             }
         }
         let assumed: BTreeSet<FaultKind> = variant.info().assumptions.faults.iter().copied().collect();
-        // Two seeds need not inject every kind of fault.
-        assert!(
-            injected == assumed || (Tier::current() == Tier::Quick && injected.is_subset(&assumed)),
-            "{}: injected {injected:?}, but assumes {assumed:?}",
+        assert_eq!(
+            injected,
+            assumed,
+            "{}: the injected faults differ from the assumed ones",
             qualified_name(lab, variant)
         );
     }
@@ -71,8 +71,7 @@ fn correct_variants_hold_under_message_loss(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let tolerates_loss = variant.info().assumptions.faults.contains(&FaultKind::Loss);
         for loss_ppm in [10_000, 300_000, 1_000_000] {
-            let mut trial =
-                Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, by_tier(5, 30, 30) * 1_000_000) };
+            let mut trial = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 30_000_000) };
             trial.settings.set("loss_ppm", SettingValue::Number(loss_ppm));
             let result = trial.evaluate();
             for outcome in result
@@ -175,7 +174,7 @@ fn assert_counterexample_violates_claim(lab: &Lab, variant: &dyn Variant, spec: 
 
 /// Without faults, a correct variant serves requests and satisfies its properties non-vacuously.
 fn correct_variants_make_progress_without_faults(lab: &'static Lab) {
-    let duration_s = by_tier(15, 60, 60);
+    let duration_s = 60;
     for variant in variants(lab) {
         if variant.info().correctness != Correctness::Correct {
             continue;

@@ -97,7 +97,7 @@ fn swarm_violations_name_an_assumption(lab: &'static Lab) {
                 let is_judged = is_complete && !assumptions::is_excused(&swarm.violated, result.id);
                 *judged.entry(result.id).or_default() += u64::from(is_judged);
             }
-            judged.values().all(|count| *count >= by_tier(2, 5, 20))
+            judged.values().all(|count| *count >= by_tier(5, 20))
         });
         assert!(is_enough, "{}: too few runs judged a claim: {judged:?}", variant.info().id);
     }

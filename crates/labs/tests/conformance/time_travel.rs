@@ -10,7 +10,7 @@ use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
-use super::{reference_lab, sample, second_node, trial, variants, variants_before};
+use super::{reference_lab, second_node, trial, variants, variants_before};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
@@ -30,7 +30,7 @@ pub(super) const CHECKS: &[Check] = &[
 const UNTIL_US: u64 = 2_000_000;
 
 fn fault_free_sessions(lab: &'static Lab, seed: u64) -> impl Iterator<Item = Session> {
-    sample(variants(lab)).map(move |variant| {
+    variants(lab).map(move |variant| {
         let text = RunSpec { seed, ..RunSpec::new(lab.id, variant.info().id) };
         let mut session =
             faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));

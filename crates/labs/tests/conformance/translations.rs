@@ -8,7 +8,6 @@ use faultscope_framework::lab::schema::{ArgumentKind, Setting, SettingKind, Sett
 use faultscope_framework::lab::{Lab, Variant, properties};
 use faultscope_labs::LABS;
 use faultscope_sim::{ParseCommandError, Payload, Status, StepKind};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use super::harness::{Check, once, per_lab};
@@ -231,7 +230,7 @@ const TRACE_FIELDS: [&str; 5] = ["step", "at_us", "node", "event", "status"];
 
 fn states_messages_and_notes_are_described(lab: &'static Lab) {
     for variant in variants(lab) {
-        for seed in 4..=by_tier(4, 5, 5) {
+        for seed in 4..=5 {
             let text = trial(lab, variant, seed, UNTIL_US).spec();
             let mut session =
                 faultscope_labs::open_spec(&text).unwrap_or_else(|error| panic!("{text}: {error:?}"));

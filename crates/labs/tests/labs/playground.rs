@@ -76,9 +76,9 @@ fn mutant(id: &str, old: &str, new: &str) -> String {
 fn solutions_pass_every_level() {
     for id in LAB.variants.iter().map(|variant| variant.info().id) {
         assert_passes(id, task(id).solution, FaultLevel::None, 1);
-        assert_passes(id, task(id).solution, FaultLevel::Crashes, by_tier(1, 5, 200));
+        assert_passes(id, task(id).solution, FaultLevel::Crashes, by_tier(5, 200));
         for level in [FaultLevel::Loss, FaultLevel::Partitions] {
-            assert_passes(id, task(id).solution, level, by_tier(0, 1, 100));
+            assert_passes(id, task(id).solution, level, by_tier(1, 100));
         }
     }
 }

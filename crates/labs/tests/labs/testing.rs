@@ -28,10 +28,9 @@ pub(crate) fn counterexample(lab: &Lab, variant: &str) -> &'static str {
     }
 }
 
-/// Returns the seeds of an oracle test, given their number in the quick and full tiers. Many of these tests also
-/// assert that certain violations occur, which limits how few seeds the quick tier can use.
-pub(crate) fn oracle_seeds(quick: u64, full: u64) -> Range<u64> {
-    1_000..1_000 + by_tier(quick, full, 100)
+/// Returns the seeds of an oracle test, given their number in the full tier.
+pub(crate) fn oracle_seeds(full: u64) -> Range<u64> {
+    1_000..1_000 + by_tier(full, 100)
 }
 
 /// Returns a trial with default settings that uses `seed` for both the run and its faults.

@@ -94,7 +94,7 @@ pub(crate) fn check_lab(id: &str, oracles: &[(&str, Oracle)]) {
             };
             assert_eq!(oracle(&shown), answer.key(), "the oracle and the run disagree: {context}");
             check_texts(answer, lines, &context);
-            if seed < by_tier(10, 60, SEEDS) {
+            if seed < by_tier(60, SEEDS) {
                 check_pictures(&question, &context);
                 check_replay(&question, &context);
             }

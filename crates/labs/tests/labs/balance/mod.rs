@@ -139,7 +139,7 @@ fn monitors_agree_with_oracle() {
     let disabled_rules = ["none", "skip-down", "count-out"];
     for variant in ["round-robin", "least-connections", "registry", "no-checks"] {
         let variant = LAB.variant(variant).expect("the variant should exist");
-        for (seed, without) in oracle_seeds(3, 9).zip(disabled_rules.into_iter().cycle()) {
+        for (seed, without) in oracle_seeds(9).zip(disabled_rules.into_iter().cycle()) {
             let schema = variant.settings();
             let settings =
                 faultscope_framework::lab::config_builder::parse_settings(&schema, [("without", without)])

@@ -85,7 +85,7 @@ fn play(spec: &str) -> (Run, Trace) {
 #[test]
 fn order_and_integrity_agree_with_the_trace() {
     let mut violated = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(3, 10), UNTIL_US) {
+    for trial in oracle_trials(&LAB, oracle_seeds(10), UNTIL_US) {
         let flaw = match trial.variant.info().id {
             "reliable" => "without=deduplicate",
             "causal" | "fifo" | "total" | "isis" => "without=hold-back",
@@ -145,7 +145,7 @@ fn agreement_predicts_the_final_deliveries() {
     ] {
         let counted = &processes[usize::from(property == "agreement")..];
         let mut has_failed = false;
-        for seed in oracle_seeds(40, 80) {
+        for seed in oracle_seeds(80) {
             let fault = format!("@20500pause.n3;@{}crash.n1;@80000resume.n3;", 21_000 + seed % 8 * 5_000);
             let spec = lossy_run(variant, settings, seed, &fault);
             let (run, trace) = play(&spec);
@@ -162,7 +162,7 @@ fn agreement_predicts_the_final_deliveries() {
 fn validity_agrees_with_the_final_deliveries() {
     let mut failing = BTreeSet::new();
     for variant in LAB.variants.iter().map(|variant| variant.info().id) {
-        for spec in oracle_seeds(10, 40).map(|seed| lossy_run(variant, "", seed, "")) {
+        for spec in oracle_seeds(40).map(|seed| lossy_run(variant, "", seed, "")) {
             let (_, trace) = play(&spec);
             let expected = trace.lacks(&[1, 2, 3].map(NodeId::server), trace.causes.keys());
             assert_eq!(violated_properties(&spec, 10).contains(&"validity"), expected, "{spec}");

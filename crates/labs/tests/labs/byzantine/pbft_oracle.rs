@@ -127,7 +127,7 @@ fn tolerated_traitors_break_nothing_under_random_faults() {
     ];
     for values in configurations {
         let (mut tickets, mut views) = (0, 0);
-        for seed in oracle_seeds(3, 20) {
+        for seed in oracle_seeds(20) {
             let oracle = audit_random(values, seed);
             assert!(oracle.failures.is_empty(), "{values:?}, seed {seed}: {:?}", oracle.failures);
             tickets += oracle.tickets.len();
@@ -139,7 +139,7 @@ fn tolerated_traitors_break_nothing_under_random_faults() {
 
 #[test]
 fn two_random_traitors_among_four_sell_a_ticket_twice() {
-    let failures = oracle_seeds(8, 20).flat_map(|seed| audit_random(&[("traitors", "2")], seed).failures);
+    let failures = oracle_seeds(20).flat_map(|seed| audit_random(&[("traitors", "2")], seed).failures);
     assert_eq!(
         BTreeSet::from_iter(failures),
         ["same-order", "same-state", "sold-once", "valid-result"].into()

@@ -49,8 +49,7 @@ fn only_losing_the_last_message_makes_its_sender_attack_alone() {
 #[test]
 fn monitor_agrees_with_oracle_under_random_faults() {
     let variant = LAB.variant("two-generals").expect("the variant should exist");
-    let specs =
-        oracle_seeds(8, 40).map(|seed| random_trial(&LAB, variant, seed, 8_000_000).spec().to_string());
+    let specs = oracle_seeds(40).map(|seed| random_trial(&LAB, variant, seed, 8_000_000).spec().to_string());
     let rounds: Vec<_> = specs.flat_map(|spec| decisions(&spec, 8_000_000)).collect();
     for outcome in [[true, true], [false, false], [false, true]] {
         assert!(rounds.contains(&outcome.map(Some)), "{outcome:?}");

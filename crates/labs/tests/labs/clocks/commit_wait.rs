@@ -132,7 +132,7 @@ fn monitor_agrees_with_pairwise_oracle_under_random_faults() {
     let mut violating = BTreeSet::new();
     for (id, behind_us) in [("commit-wait", "4000"), ("commit-wait", "5100"), ("no-commit-wait", "0")] {
         let variant = LAB.variant(id).expect("the variant should exist");
-        for seed in oracle_seeds(8, 40) {
+        for seed in oracle_seeds(40) {
             let values = [("b_behind_us", behind_us), ("latency_us", "1000-12000")];
             let settings = parse_settings(&variant.settings(), values).expect("the settings should parse");
             let trial = Trial {

@@ -105,7 +105,7 @@ fn monitors_agree_with_an_oracle_under_random_faults() {
     ];
     for (id, expected) in cases {
         let (variant, mut seen) = (LAB.variant(id).expect("the variant should exist"), BTreeSet::new());
-        for seed in oracle_seeds(40, 40) {
+        for seed in oracle_seeds(40) {
             let settings = parse_settings(&variant.settings(), []).expect("the defaults should parse");
             let trial = Trial {
                 lab: &LAB,

@@ -86,7 +86,7 @@ fn two_phase_commit_holds_under_every_fault() {
 #[test]
 fn other_correct_variants_hold_under_their_assumptions() {
     for name in ["2pc-cooperative", "3pc", "paxos-commit"] {
-        for seed in 100..100 + by_tier(4, 30, 30) {
+        for seed in 100..130 {
             for result in check_seed(name, seed).properties {
                 assert!(!result.is_violated(), "{name}, seed {seed}: {result:?}");
             }
@@ -321,7 +321,7 @@ fn monitors_agree_with_disk_oracle() {
         let mut settings = Settings::defaults(&variant.settings());
         // Limit the workload so that the run ends quiescent.
         settings.set("transfers", SettingValue::Number(60));
-        for seed in oracle_seeds(3, 8) {
+        for seed in oracle_seeds(8) {
             let (settings, faults) = (settings.clone(), FaultPlan::Random(seed));
             let trial = Trial { lab: &LAB, variant: *variant, settings, seed, faults, until_us: 14_000_000 };
             let spec = trial.spec().to_string();

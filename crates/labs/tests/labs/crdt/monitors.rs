@@ -129,7 +129,7 @@ fn play(spec: &str) -> (Run, Trace) {
 #[test]
 fn invariants_agree_with_the_trace() {
     let mut violated = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(2, 10), UNTIL_US) {
+    for trial in oracle_trials(&LAB, oracle_seeds(10), UNTIL_US) {
         let spec = trial.spec().to_string();
         if !trial.variant.settings().iter().any(|setting| setting.key == "sync_us") {
             continue;
@@ -196,7 +196,7 @@ fn eventual_delivery_agrees_with_the_final_replicas() {
     for variant in ["or-set", "or-set-operations"] {
         for (settings, is_flawed) in [("", false), ("without=anti-entropy;", true)] {
             let mut has_failed = false;
-            for seed in oracle_seeds(8, 30) {
+            for seed in oracle_seeds(30) {
                 let spec = format!(
                     "crdt:{variant};r1;s{seed};automatic=off;{settings}@1000loss.300000;@10000do.n1.add.milk;\
                      @30000do.n2.add.tea;@200000loss.0"

@@ -111,7 +111,7 @@ fn monitors_agree_with_the_definitions_under_random_faults() {
     ] {
         let (variant, mut violated) =
             (LAB.variant(variant).expect("the variant should exist"), BTreeSet::new());
-        for seed in oracle_seeds(2, 25) {
+        for seed in oracle_seeds(25) {
             let values = [("guarantee", guarantee), ("loss_ppm", "100000"), ("without", rule)];
             let [correct, flawed] = [&values[..2], &values].map(|values| {
                 let mut trial = random_trial(&LAB, variant, seed, 10_000_000);

@@ -5,12 +5,11 @@ use faultscope_framework::lab::experiment::{TrialSample, TrialSeries};
 use faultscope_labs::detector::LAB;
 use faultscope_protocol::detector::Note;
 use faultscope_protocol::detector::monitor::{AlertKind, Message};
-use faultscope_testing::by_tier;
 
 use crate::testing::{all_series, named_series, observe, product_spec, trial_median};
 
 fn median_s(series: &TrialSeries) -> f64 {
-    trial_median(series, by_tier(3, 9, 9)) / 1e6
+    trial_median(series, 9) / 1e6
 }
 
 #[test]

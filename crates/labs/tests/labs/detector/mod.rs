@@ -167,7 +167,7 @@ fn monitors_agree_with_oracle() {
         ("send-only", &["completeness", "restart-noticed", "flapping-seen"]),
     ] {
         let variant = LAB.variant(id).expect("the variant should exist");
-        for (seed, without) in oracle_seeds(2, 4).zip(["", "new-life"].into_iter().cycle()) {
+        for (seed, without) in oracle_seeds(4).zip(["", "new-life"].into_iter().cycle()) {
             let schema = variant.settings();
             let base_rule = if id == "send-only" { "await-ack" } else { "count-all" };
             let without =

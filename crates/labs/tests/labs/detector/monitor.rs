@@ -136,7 +136,7 @@ const fn affects_timers(action: &Action) -> bool {
 fn alerts_and_pages_agree_with_oracle() {
     let variant = LAB.variant("scrape").expect("the variant should exist");
     let mut counts = (0, 0);
-    for seed in oracle_seeds(8, 8) {
+    for seed in oracle_seeds(8) {
         let trial = random_trial(&LAB, variant, seed, 12_000_000);
         let mut spec = trial.spec();
         spec.actions.retain(|scheduled| !affects_timers(&scheduled.action));

@@ -173,7 +173,7 @@ fn every_leader_owned_lowest_durable_znode() {
         );
         epochs += leaders.len();
     }
-    assert!(epochs > by_tier(5, 20, 20), "{epochs}");
+    assert!(epochs > 20, "{epochs}");
 }
 
 /// As in dCache/dcache#5475, a restarted candidate waits behind its own old znode until that session expires.

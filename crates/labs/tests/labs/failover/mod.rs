@@ -10,7 +10,6 @@ use faultscope_labs::failover::LAB;
 use faultscope_protocol::failover::{Message, Reply, Stable, View};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use faultscope_testing::by_tier;
 
 use crate::testing::{
     assert_only_flawed_variants_fail, counterexample, observe, oracle_seeds, oracle_trials, violations_of,
@@ -61,7 +60,7 @@ fn recorded_outage_phases_match_observed() {
 /// A crash of the standby blocks clients only under synchronous replication.
 #[test]
 fn outage_requires_a_blocked_write() {
-    for seed in 1..=by_tier(3, 12, 12) {
+    for seed in 1..=12 {
         for (variant, has_outage) in [("witness", true), ("active-passive-async", false)] {
             let spec = format!("failover:{variant};r1;s{seed};@3000000crash.z2");
             let mut session = faultscope_labs::open(&spec).expect("the run spec should open");
@@ -122,7 +121,7 @@ fn contains_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(8), 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = Oracle::default();
         let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));

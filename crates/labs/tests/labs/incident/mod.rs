@@ -16,7 +16,6 @@ use faultscope_protocol::incident::{
 };
 use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
-use faultscope_testing::by_tier;
 
 use crate::testing::{assert_only_flawed_variants_fail, counterexample, oracle_seeds, violated_properties};
 
@@ -77,7 +76,7 @@ const TRIAL_US: u64 = 20_000_000;
 fn monitors_agree_with_oracle() {
     let mut violated = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in oracle_seeds(2, 8) {
+        for seed in oracle_seeds(8) {
             let settings = Settings::defaults(&variant.settings());
             let needed_us = variant.settle_time_us(&settings);
             let faults = FaultPlan::Random(seed);
@@ -271,7 +270,7 @@ fn run_scenario(
 /// fault.
 #[test]
 fn informed_operator_beats_random_actions() {
-    let random_trials = by_tier(6, 24, 24);
+    let random_trials = 24;
     let mut count = 0;
     for (scenario, session) in on_call_scenarios() {
         let start_us = session.now_us();

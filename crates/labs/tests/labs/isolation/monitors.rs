@@ -35,7 +35,7 @@ const CASES: [(&str, Option<&str>); 9] = [
 fn random_runs(seeds: u64, until_us: u64) -> impl Iterator<Item = String> {
     CASES.into_iter().flat_map(move |(id, rule)| {
         let variant = LAB.variant(id).expect("the variant should exist");
-        oracle_seeds(seeds, 3 * seeds).map(move |seed| {
+        oracle_seeds(3 * seeds).map(move |seed| {
             let overrides = [("scenario", "random")].into_iter().chain(rule.map(|rule| ("without", rule)));
             let settings = parse_settings(&variant.settings(), overrides).expect("the settings should parse");
             Trial { settings, ..random_trial(&LAB, variant, seed, until_us) }.spec().to_string()

@@ -189,7 +189,7 @@ fn monitors_agree_with_the_whole_history_under_random_faults() {
         Some("check-primary-lock"),
         Some("prewrite-conflict"),
     ] {
-        for seed in oracle_seeds(6, 40) {
+        for seed in oracle_seeds(40) {
             let timeout = ("lock_timeout_us", if seed % 2 == 0 { "1000" } else { "80000" });
             let values =
                 [timeout, ("latency_us", "1000-20000")].into_iter().chain(rule.map(|id| ("without", id)));

@@ -264,7 +264,7 @@ fn tracked_grants_match_disk_oracle() {
             );
             total_grants += exclusive.premise_count;
         }
-        assert!(total_grants > by_tier(300, 1_000, 1_000), "{id}: {total_grants}");
+        assert!(total_grants > 1_000, "{id}: {total_grants}");
     }
 }
 

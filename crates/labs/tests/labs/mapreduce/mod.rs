@@ -9,7 +9,6 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_labs::mapreduce::LAB;
 use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
 use faultscope_sim::{Step, World};
-use faultscope_testing::by_tier;
 
 use crate::testing::{counterexample, observe, oracle_seeds, random_trial, tool_output, violated_properties};
 
@@ -165,7 +164,7 @@ fn verdicts_match_disk_oracle() {
     for id in ["mapreduce", "keep-dead-maps", "one-rack", "lines-not-words"] {
         let variant = LAB.variant(id).expect("the variant should exist");
         let mut jobs = 0;
-        for seed in oracle_seeds(2, 8) {
+        for seed in oracle_seeds(8) {
             let trial = random_trial(&LAB, variant, seed, 8_000_000);
             let text = trial.spec().to_string();
             let mut oracle = DiskOracle::default();
@@ -179,7 +178,7 @@ fn verdicts_match_disk_oracle() {
             assert_eq!(checked.is_violated(), oracle.is_wrong, "{text}");
             jobs += oracle.checked_jobs.len();
         }
-        assert!(jobs > by_tier(4, 20, 20), "{id}: {jobs} jobs");
+        assert!(jobs > 20, "{id}: {jobs} jobs");
     }
 }
 

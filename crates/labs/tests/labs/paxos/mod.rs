@@ -157,7 +157,7 @@ impl DiskOracle {
 #[test]
 fn monitors_agree_with_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(4, 10), 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(10), 8_000_000) {
         let spec = trial.spec().to_string();
         let oracle = DiskOracle::from_run(&spec);
         assert!(oracle.chosen.len() > 5, "{spec}");

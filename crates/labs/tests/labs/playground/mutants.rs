@@ -215,7 +215,7 @@ fn programs_with_timers_of_seconds_pass() {
         ("g-counter", mutant("g-counter", "MS = 500", "MS = 4000")),
     ] {
         for level in [Loss, Partitions, Crashes] {
-            assert_passes(id, &source, level, by_tier(0, u64::from(level == Crashes), DEFAULT_SEEDS));
+            assert_passes(id, &source, level, by_tier(u64::from(level == Crashes), DEFAULT_SEEDS));
         }
     }
 }

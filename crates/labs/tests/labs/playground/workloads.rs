@@ -171,7 +171,7 @@ fn transactions_need_every_server_and_its_disk() {
             if (node.id === 'n1') serve(node, msg.body.proxied ?? msg);
             else node.send('n1', { type: 'proxy', proxied: msg }); }";
     assert_fails(TXN, &source, FaultLevel::Partitions, "total-availability");
-    if by_tier(false, false, true) {
+    if by_tier(false, true) {
         assert_fails(TXN, &mutant(TXN, "node.persist(registers)", ""), FaultLevel::Crashes, "replicated");
     }
 }

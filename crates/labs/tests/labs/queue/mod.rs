@@ -128,7 +128,7 @@ fn verdicts_match_log_oracle() {
     let variants =
         ["eligible-leader-replicas", "acks-all", "acks-1", "min-isr-1", "no-idempotence", "fire-and-forget"];
     for variant in variants {
-        for seed in oracle_seeds(4, 8) {
+        for seed in oracle_seeds(8) {
             let result = bounded_trial(variant, &[], seed).evaluate();
             let spec = result.run.to_string();
             let violated: BTreeSet<&str> =
@@ -161,7 +161,7 @@ fn verdicts_match_log_oracle() {
 #[test]
 fn transactions_are_atomic_across_topics() {
     let mut count = 0;
-    for seed in oracle_seeds(2, 8) {
+    for seed in oracle_seeds(8) {
         let result = bounded_trial("transactional", &[], seed).evaluate();
         let spec = result.run.to_string();
         let session = play_to_end(&spec);
@@ -173,7 +173,7 @@ fn transactions_are_atomic_across_topics() {
         assert!(!result.properties.iter().any(|it| it.id == "atomic" && it.is_violated()), "{spec}");
         count += orders.len();
     }
-    assert!(count > by_tier(75, 300, 300), "{count}");
+    assert!(count > 300, "{count}");
 }
 
 /// Under faults, the consumer's final sum is at most, at least or exactly the log's sum, depending on the

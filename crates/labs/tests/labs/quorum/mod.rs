@@ -138,7 +138,7 @@ impl Oracle {
 #[test]
 fn verdicts_match_history_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(8), 8_000_000) {
         let spec = trial.spec().to_string();
         let mut history = Oracle::default();
         let run = observe(&spec, 8_000_000, |state, step| history.observe(state, step));

@@ -347,7 +347,7 @@ fn exported_states_never_revert_committed_entries() {
             assert!(commit >= before || state["event"] == "restart", "{}: {before}, {line}", trial.spec());
         }
     }
-    assert!(compacted > by_tier(125, 1_000, 1_000), "{compacted}");
+    assert!(compacted > 1_000, "{compacted}");
 }
 
 /// With equal logs, the ends of a failed link keep deposing each other. A no-op puts one of them behind, after which

@@ -119,7 +119,7 @@ impl Oracle {
 #[test]
 fn monitors_agree_with_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(4, 12), 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(12), 8_000_000) {
         let mut spec = trial.spec();
         // Bound the workload and remove client crashes, so that every order is answered.
         spec.settings.push(("commands".to_owned(), "30".to_owned()));

@@ -105,7 +105,7 @@ fn has_write(disk: &Stable, write: Write) -> bool {
 #[test]
 fn verdicts_match_disk_oracle() {
     let mut seen = BTreeSet::new();
-    for trial in oracle_trials(&LAB, oracle_seeds(8, 8), 8_000_000) {
+    for trial in oracle_trials(&LAB, oracle_seeds(8), 8_000_000) {
         let spec = trial.spec().to_string();
         let mut oracle = DiskOracle::default();
         let run = observe(&spec, 8_000_000, |state, step| oracle.observe(&state.world, step));
@@ -176,7 +176,7 @@ fn primary_reads_verdict_matches_stateright() {
         assert!(is_linearizable && result.violations().next().is_none(), "{}", result.run);
         all_reads += reads;
     }
-    assert!(all_reads > by_tier(15, 50, 50), "{all_reads}");
+    assert!(all_reads > 50, "{all_reads}");
 
     let reads_later = ";@3000000do.c1.read.n2;@3100000do.c1.read.n3";
     let lost = format!("{}{reads_later}", counterexample(&LAB, "async"));

@@ -19,7 +19,6 @@ use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Params, Phase, Reply, Stable, StableStore, Version, View};
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
-use faultscope_testing::by_tier;
 
 use crate::testing::oracle_seeds;
 
@@ -69,7 +68,7 @@ fn correct_variants_hold_non_vacuously() {
 #[test]
 fn correct_variants_hold_under_faults() {
     let mut moved = 0;
-    let seeds = by_tier(3, 12, 12);
+    let seeds = 12;
     for seed in 0..seeds {
         for variant in ["ring", "ketama"] {
             let result = trial(variant, seed, FaultPlan::Random(seed), 20_000_000).evaluate();
@@ -187,7 +186,7 @@ const ORACLE_PROPERTIES: [&str; 3] = ["one-owner", "no-miss", "within-bound"];
 #[test]
 fn verdicts_match_disk_oracle() {
     for variant in LAB.variants {
-        for seed in oracle_seeds(1, 5) {
+        for seed in oracle_seeds(5) {
             let spec = trial(variant.info().id, seed, FaultPlan::Random(seed), 6_000_000).spec();
             let session = play(&spec.to_string(), 6_000_000);
             let from_monitors: BTreeSet<&str> =

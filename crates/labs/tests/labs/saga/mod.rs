@@ -57,7 +57,7 @@ fn find_inconsistency(world: &World) -> Option<&'static str> {
 fn monitors_agree_with_balance_oracle() {
     let mut seen = BTreeSet::new();
     for variant in LAB.variants {
-        for seed in oracle_seeds(6, 6) {
+        for seed in oracle_seeds(6) {
             // A single client ensures that there are moments with no open order.
             let settings = faultscope_framework::lab::config_builder::parse_settings(
                 &variant.settings(),
@@ -142,7 +142,7 @@ fn step_that_times_out_after_recovery_rolls_back_every_requested_step() {
 #[test]
 fn step_timeouts_keep_every_property() {
     let variant = LAB.variants[0];
-    for seed in oracle_seeds(2, 6) {
+    for seed in oracle_seeds(6) {
         let settings = faultscope_framework::lab::config_builder::parse_settings(
             &variant.settings(),
             [("step_timeout_us", "28000")],
