@@ -106,7 +106,7 @@ fn verdicts_and_explanations_match_exhaustive_search() {
 #[test]
 fn long_valid_histories_with_many_clients_are_decided() {
     for workload in [Workload::Cas(5), Workload::Unique, Workload::Append] {
-        for (seed, timing) in (0..by_tier(3, 6, 60)).zip(TIMINGS.into_iter().cycle()) {
+        for (seed, timing) in (0..by_tier(6, 60)).zip(TIMINGS.into_iter().cycle()) {
             for (clients, timeout_percent) in [(5, 10), (20, 2), (50, 0)] {
                 let shape = Shape {
                     workload,

@@ -98,7 +98,7 @@ fn seeking_reproduces_every_state(lab: &'static Lab) {
         session.run().replay(1, last, |state, _| fingerprints.push(state.world.fingerprint()));
         assert_eq!(fingerprints.len() as u64, last + 1);
         // Seek near and far, in both directions.
-        let scattered = (0..by_tier(6, 40, 40_u64)).map(|index| index * 7_919 % (last + 1));
+        let scattered = (0..40_u64).map(|index| index * 7_919 % (last + 1));
         for step in scattered.chain([last, 0, last]) {
             session.seek_step(step);
             assert_eq!(session.step(), step);

@@ -55,7 +55,7 @@ fn instant_writes_hide_no_violation(lab: &'static Lab) {
             let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 10_000_000) };
             with_disk_us(mixed, 0).with_settling_time().evaluate().violations().next().is_some()
         };
-        if brief.is_empty() && instant.is_empty() && !(0..by_tier(20, 100, 400)).any(is_exposed) {
+        if brief.is_empty() && instant.is_empty() && !(0..by_tier(100, 400)).any(is_exposed) {
             problems.push(format!("{} is not exposed with disk_us=0-0", qualified_name(lab, variant)));
         }
     }

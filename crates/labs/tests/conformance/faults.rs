@@ -31,7 +31,7 @@ fn mixed_faults_expose_naive_variants(lab: &'static Lab) {
 /// Targeted faults are valid actions within the assumptions, and correct variants tolerate them.
 fn mixed_faults_keep_to_the_assumptions(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
-        for seed in 1..by_tier(4, 4, 40) {
+        for seed in 1..by_tier(4, 40) {
             let mixed = Trial { faults: FaultPlan::Mixed(seed), ..trial(lab, variant, seed, 4_000_000) };
             let mixed = mixed.with_settling_time();
             let outside = mixed.violated_assumptions().expect("the actions should be valid");

@@ -26,7 +26,7 @@ fn crash_before_first_write_is_tolerated(lab: &'static Lab) {
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
         let fault_free = trial(lab, variant, 1, OBSERVED_US);
         for (node, crash_us) in last_moments_with_empty_disk(&fault_free) {
-            for downtime_us in &DOWNTIMES_US[..by_tier(1, 2, DOWNTIMES_US.len())] {
+            for downtime_us in &DOWNTIMES_US[..by_tier(2, DOWNTIMES_US.len())] {
                 let restart_us = crash_us + downtime_us;
                 let at =
                     |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };

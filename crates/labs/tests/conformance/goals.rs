@@ -85,7 +85,7 @@ fn cheats(stored: &RunSpec) -> Vec<RunSpec> {
         RunSpec { actions: actions.split(' ').map(parse).collect(), ..stored.clone() }
     };
     let mut runs = vec![with("crash.n1 wipe.n1 restart.n1"), with("loss.1000000")];
-    for node in &["n1", "c1", "n2", "n3"][..by_tier(1, 2, 4)] {
+    for node in &["n1", "c1", "n2", "n3"][..by_tier(2, 4)] {
         runs.extend(["crash", "cut", "pause"].map(|verb| with(&format!("{verb}.{node}"))));
     }
     let mut slow = stored.clone();

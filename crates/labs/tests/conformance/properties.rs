@@ -41,7 +41,7 @@ fn correct_variants_hold_under_random_faults(lab: &'static Lab) {
             continue;
         }
         let mut injected = BTreeSet::new();
-        for seed in 0..by_tier(2, 40, 200) {
+        for seed in 0..by_tier(40, 200) {
             let result = evaluate_with_min_steps(lab, variant, seed);
             assert!(result.steps >= MIN_STEPS && !result.hit_step_limit, "{}", result.run);
             injected.extend(result.run.actions.iter().filter_map(|scheduled| scheduled.action.fault_kind()));

@@ -41,7 +41,7 @@ fn settling_time_covers_every_duration(lab: &'static Lab) {
 fn slow_disk_does_not_violate_liveness(lab: &'static Lab) {
     let mut failures = Vec::new();
     for variant in variants(lab).filter(|variant| variant.info().correctness == Correctness::Correct) {
-        for &disk_us in &[100_000, 20_000, 1_000_000][..by_tier(1, 2, 3)] {
+        for &disk_us in &[100_000, 20_000, 1_000_000][..by_tier(2, 3)] {
             let mut trial = Trial { faults: FaultPlan::None, ..trial(lab, variant, 1, 0) };
             trial.settings.set(engine::DISK_US.key, SettingValue::Range(disk_us, disk_us * 3 / 2));
             if trial.violated_assumptions().expect("the trial should be valid").is_empty() {

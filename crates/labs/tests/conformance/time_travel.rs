@@ -328,7 +328,7 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
     for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
         let nodes = [NodeId::server(1), second_node(variant)];
-        for round in 0..by_tier(1, 3, 30_u64) {
+        for round in 0..by_tier(3, 30_u64) {
             let seed = round * 1_000 + number;
             let draw = |purpose: &str, below: u32| KeyedRandom::new(seed, purpose, 0, 0).below(below);
             let mut session = faultscope_labs::open_spec(&trial(lab, variant, seed, 1_000_000).spec())

@@ -258,7 +258,7 @@ fn survives_chaos(params: Params, seed: u64) -> bool {
 fn every_message_is_delivered_once_after_random_faults() {
     for order in ORDERS {
         for reliability in RELIABILITIES {
-            for seed in 0..by_tier(3, 6, 120) {
+            for seed in 0..by_tier(6, 120) {
                 assert!(
                     survives_chaos(params(order, reliability), seed),
                     "{order:?}, {reliability:?}, seed {seed}"

@@ -31,7 +31,7 @@ pub(crate) fn c(number: u16) -> NodeId {
 pub(crate) fn for_each_disabled_rule<T>(rules: &[&str], seeds: u64, run: impl Fn(DisabledRules, u64) -> T) {
     assert!(!rules.is_empty());
     for (index, rule) in rules.iter().enumerate() {
-        for seed in 0..by_tier(1, seeds, 10 * seeds) {
+        for seed in 0..by_tier(seeds, 10 * seeds) {
             let result = catch_unwind(AssertUnwindSafe(|| run(DisabledRules(1 << index), seed)));
             assert!(result.is_ok(), "panicked without {rule}, seed {seed}");
         }

@@ -15,7 +15,6 @@ use faultscope_protocol::commit::{
     Decision, Message, Note, ParticipantRecord, Reply, Rule, Stable, TransactionId,
 };
 use faultscope_sim::{MonitorStatus, Node, PropertyKind, StepKind};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use crate::testing::{observe, oracle_seeds, random_trial, violations_of};
@@ -71,7 +70,7 @@ fn paxos_commit_shows_a_received_abort_only_once_it_is_durable() {
 #[test]
 fn two_phase_commit_holds_under_every_fault() {
     let mut seen = BTreeSet::new();
-    for seed in 100..by_tier(112, 160, 160) {
+    for seed in 100..160 {
         let report = check_seed("2pc", seed);
         for result in report.properties {
             assert!(!result.is_violated(), "seed {seed}: {result:?}");
@@ -201,7 +200,7 @@ fn trace_states_suffice_to_check_agreement() {
             .map(|(transaction, _)| transaction)
             .collect()
     };
-    for seed in 0..by_tier(2, 20, 20) {
+    for seed in 0..20 {
         let spec = seeded_trial("2pc", seed).spec().to_string();
         assert_eq!(conflicts(&spec), BTreeSet::new(), "{spec}");
     }
@@ -346,7 +345,7 @@ fn monitors_agree_with_disk_oracle() {
 /// A participant that aborted unilaterally responds to a late COMMIT without violating AC2.
 #[test]
 fn acknowledgement_is_not_a_decision() {
-    for seed in 1000..by_tier(1006, 1030, 1030) {
+    for seed in 1000..1030 {
         let report = check_seed("impatient", seed);
         let reversed = report.properties.iter().find(|result| result.id == "ac2");
         assert!(reversed.is_some_and(|result| !result.is_violated()), "{}", report.run);

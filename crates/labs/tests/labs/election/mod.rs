@@ -10,7 +10,6 @@ use faultscope_labs::election::LAB;
 use faultscope_protocol::election;
 use faultscope_protocol::election::{Election, LeaderView};
 use faultscope_sim::{Node, Payload, Property, World};
-use faultscope_testing::by_tier;
 
 use super::coordination::committed_by_disks;
 use crate::testing::{counterexample, observe, violated_invariants};
@@ -142,7 +141,7 @@ fn lowest_durable_znode(world: &World) -> Option<(u32, String)> {
 #[test]
 fn every_leader_owned_lowest_durable_znode() {
     let mut epochs = 0;
-    for seed in 0..by_tier(3, 12, 12) {
+    for seed in 0..12 {
         let mut spec = format!("election:znode;r1;s{seed}");
         for round in 0..4 {
             let (node, from_ms) = ((seed + round) % 5 + 1, 900 + round * 2_300 + seed * 31);

@@ -11,7 +11,6 @@ use faultscope_labs::lock::LAB;
 use faultscope_protocol::coordination::{State, Zxid};
 use faultscope_protocol::lock;
 use faultscope_sim::{MonitorStatus, PropertyKind, World};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use super::coordination::committed_by_disks;
@@ -239,7 +238,7 @@ fn tracked_grants_match_disk_oracle() {
     for id in ["ttl-fenced", "znode", "chubby"] {
         let variant = LAB.variant(id).expect("the variant should exist");
         let mut total_grants = 0;
-        for seed in 0..by_tier(4, 12, 12) {
+        for seed in 0..12 {
             let settings = Settings::defaults(&variant.settings());
             let faults = FaultPlan::Random(seed);
             let trial = Trial { lab: &LAB, variant, settings, seed, faults, until_us: 8_000_000 };

@@ -264,7 +264,7 @@ const MUTATIONS: &[(&str, &str, &str)] = &[
 
 #[test]
 fn nine_in_ten_mutants_are_caught() {
-    let mutations = &MUTATIONS[..by_tier(2, 2, MUTATIONS.len())];
+    let mutations = &MUTATIONS[..by_tier(2, MUTATIONS.len())];
     let survivors: Vec<_> =
         mutations.iter().filter(|(id, old, new)| !is_caught(id, &mutant(id, old, new))).collect();
     assert!(10 * survivors.len() <= mutations.len(), "{survivors:#?}");

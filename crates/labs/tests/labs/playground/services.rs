@@ -63,7 +63,7 @@ fn only_faults_that_name_a_service_affect_it() {
 fn swarm_trials_spare_services() {
     let session = open(COUNTER, ";zones=2");
     let (variant, settings, until_us) = (session.variant(), session.settings(), 2_000_000);
-    for seed in 0..by_tier(8, 24, 400) {
+    for seed in 0..by_tier(24, 400) {
         let trial =
             Trial { lab: &LAB, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us };
         let spec = trial.swarm(&["servers", "zones"]).spec();

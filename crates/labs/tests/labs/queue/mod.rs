@@ -15,7 +15,6 @@ use faultscope_framework::lab::schema::{SettingValue, Settings};
 use faultscope_framework::run::session::Session;
 use faultscope_labs::queue::LAB;
 use faultscope_sim::{Payload, StepKind};
-use faultscope_testing::by_tier;
 use serde_json::Value;
 
 use crate::testing::oracle_seeds;
@@ -181,7 +180,7 @@ fn transactions_are_atomic_across_topics() {
 #[test]
 fn commit_mode_determines_delivery_semantics() {
     let (mut undercounts, mut overcounts) = (0, 0);
-    for seed in 0..by_tier(6, 12, 12) {
+    for seed in 0..12 {
         for (index, mode) in [(1, "before"), (0, "after"), (2, "together")] {
             let commit = SettingValue::Choice(index, mode);
             let mut run =

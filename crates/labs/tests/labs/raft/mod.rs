@@ -12,7 +12,6 @@ use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_labs::raft::{LAB, query};
 use faultscope_protocol::raft::{LogOperation, Raft};
 use faultscope_sim::{MonitorStatus, Run};
-use faultscope_testing::by_tier;
 
 use crate::testing::{counterexample, violated_invariants};
 
@@ -37,7 +36,7 @@ fn violations_under_nemesis(variant: &str, seed: u64, until_us: u64) -> Vec<(&'s
 
 #[test]
 fn basic_has_no_violations_under_random_faults() {
-    for seed in 0..by_tier(10, 60, 60) {
+    for seed in 0..60 {
         assert_eq!(violations_under_nemesis("basic", seed, 12_000_000), [], "seed {seed}");
     }
 }
@@ -222,7 +221,7 @@ fn leases_tolerate_drift_within_bound() {
 #[test]
 fn correct_variants_have_no_violations_under_random_faults() {
     for variant in ["prevote", "snapshot", "read-index", "lease", "membership", "membership-joint"] {
-        for seed in 0..by_tier(3, 20, 20) {
+        for seed in 0..20 {
             assert_eq!(violations_under_nemesis(variant, seed, 12_000_000), [], "{variant}, seed {seed}");
         }
     }
@@ -307,9 +306,7 @@ fn clients_fail_over_to_majority_partition() {
 #[test]
 fn exported_states_never_revert_committed_entries() {
     let mut compacted = 0;
-    for (variant, seed) in
-        (0..by_tier(3, 24, 24)).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64))
-    {
+    for (variant, seed) in (0..24).map(|seed| (["snapshot", "membership", "lease"][seed % 3], seed as u64)) {
         let variant = LAB.variant(variant).expect("the variant should exist");
         let mut settings = Settings::defaults(&variant.settings());
         settings.set("snapshot_after", faultscope_framework::lab::schema::SettingValue::Number(3));

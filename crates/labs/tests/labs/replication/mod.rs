@@ -9,7 +9,6 @@ use faultscope_core::NodeId;
 use faultscope_labs::replication::LAB;
 use faultscope_protocol::replication::{Message, Reply, Stable, Write};
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
-use faultscope_testing::by_tier;
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
@@ -169,7 +168,7 @@ fn check_with_stateright(spec: &str, until_us: u64) -> (bool, u32) {
 fn primary_reads_verdict_matches_stateright() {
     let variant = LAB.variant("sync").expect("the variant should exist");
     let mut all_reads = 0;
-    for seed in 0..by_tier(4, 12, 12) {
+    for seed in 0..12 {
         let trial = random_trial(&LAB, variant, seed, 6_000_000);
         let result = trial.evaluate();
         let (is_linearizable, reads) = check_with_stateright(&result.run.to_string(), trial.until_us);

@@ -145,7 +145,7 @@ fn merge_laws(params: &Params) -> [bool; 3] {
     };
     let mut laws = [true; 3];
     let mut rng = TestRng(1);
-    for _ in 0..by_tier(100, 1_000, 10_000) {
+    for _ in 0..by_tier(1_000, 10_000) {
         let mut current = REPLICAS.map(|_| State::new(params.data_type));
         let mut states = current.to_vec();
         for serial in 0..30 {
