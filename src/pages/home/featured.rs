@@ -4,6 +4,7 @@ use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_labs::catalogue::OMITTED_LABS;
 use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
@@ -25,5 +26,6 @@ pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {
         };
         lab_link(featured.lab, Destination::FirstLesson, "featured-run", content)
     };
-    html! { <div class="featured">{ for FEATURED_RUNS.iter().enumerate().map(link) }</div> }
+    let runs = FEATURED_RUNS.iter().filter(|run| !OMITTED_LABS.contains(&run.lab));
+    html! { <div class="featured">{ for runs.enumerate().map(link) }</div> }
 }

@@ -22,7 +22,7 @@ const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/wasi/", allowed: &[] },
     CrateRule { folder: "crates/sandbox/", allowed: &["quickjs", "wasi"] },
     CrateRule { folder: "crates/history/", allowed: &["core"] },
-    CrateRule { folder: "crates/protocol/", allowed: &["core"] },
+    CrateRule { folder: "crates/protocol/", allowed: &["core", "i18n"] },
     CrateRule { folder: "crates/search/", allowed: &["core"] },
     CrateRule { folder: "crates/sim/", allowed: &["core"] },
     CrateRule { folder: "crates/framework/", allowed: &["core", "i18n", "scene", "sim"] },
