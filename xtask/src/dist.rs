@@ -13,13 +13,13 @@ use anyhow::Result;
 use fs_err as fs;
 
 use crate::console;
-use crate::labs::{Cli, GeneratedContent};
-use crate::site::{BuildMode, CompiledApp};
+use crate::labs::CliProfile;
+use crate::site::{self, BuildMode};
 use crate::{licenses, workspace};
 
 /// Builds the site and prints its location, or that of the single-file build.
-pub(crate) fn run(is_single_file: bool) -> Result<()> {
-    build()?;
+pub(crate) fn run(is_single_file: bool, cli: CliProfile) -> Result<()> {
+    build(cli)?;
     if is_single_file {
         println!("built dist/{}: a self-contained page that opens without a server", single_file::FILE_NAME);
     } else {
@@ -29,12 +29,12 @@ pub(crate) fn run(is_single_file: bool) -> Result<()> {
 }
 
 /// Builds the release site, replacing `dist/` only once the build is complete.
-pub(crate) fn build() -> Result<()> {
-    let app = console::with_progress("compiling the page", "6 min after a change", || {
-        CompiledApp::compile(BuildMode::Release, || ())
-    })?;
-    let generated = console::with_progress("listing the labs with the CLI", "1 min after a change", || {
-        GeneratedContent::load(&Cli::build()?)
+pub(crate) fn build(cli: CliProfile) -> Result<()> {
+    let (app, generated) = console::with_progress("compiling the page and its content", "6 min", || {
+        let options = site::Options { cli, ..site::Options::default() };
+        let (app, content) = site::build(BuildMode::Release, &options, &|_| ());
+        let generated = content.wait();
+        Ok((app?, generated?))
     })?;
     console::with_progress("writing dist/", "1 min", || {
         build_and_replace(&workspace::dist(), |site| {

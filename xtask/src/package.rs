@@ -15,6 +15,7 @@ use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
 use crate::dist::{self, single_file};
+use crate::labs::CliProfile;
 use crate::postprocess::first_frames;
 use crate::{licenses, workspace};
 
@@ -38,7 +39,7 @@ pub(crate) struct Packages {
 /// Builds the site unless `no_build` is set, then writes the packages and prints their paths.
 pub(crate) fn run(no_build: bool) -> Result<()> {
     if !no_build {
-        dist::build()?;
+        dist::build(CliProfile::Tools)?;
     }
     let Packages { site, npm, wheel } = write_all()?;
     for path in [site, npm, wheel] {

@@ -1,19 +1,22 @@
 //! `cargo xtask serve`: a development server that rebuilds the site when sources change.
+//!
+//! It listens from the start, and shows a [`StatusPage`] until the site is built and whenever a build fails.
+
+mod status_page;
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
-use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use faultscope_devserver::{Config, Server};
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
+use status_page::StatusPage;
 
 use crate::console::with_progress;
-use crate::labs::{Cli, GeneratedContent};
-use crate::site::{BuildMode, CompiledApp};
-use crate::tools::Priority;
+use crate::content::GeneratedContent;
+use crate::site::{self, BuildMode, CompiledApp};
 use crate::{dist, workspace};
 
 const DEFAULT_PORT: u16 = 8080;
@@ -23,6 +26,7 @@ const DEBOUNCE: Duration = Duration::from_millis(200);
 
 /// Command-line options.
 #[derive(clap::Args, Debug)]
+#[group(skip)]
 pub(crate) struct Options {
     /// Open the page in the default browser
     #[arg(long)]
@@ -31,8 +35,10 @@ pub(crate) struct Options {
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
     port: Option<u16>,
     /// Serve the release build, which takes longer to compile
-    #[arg(long)]
+    #[arg(long, conflicts_with = "labs")]
     release: bool,
+    #[command(flatten)]
+    site: site::Options,
 }
 
 /// Builds and serves the site, rebuilding on changes until interrupted.
@@ -43,60 +49,60 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         None => first_free_port(is_free)?,
     };
     let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
-    let folder = workspace::development_site();
     let (_watcher, changes) = watch_sources().context("cannot watch the sources")?;
-    let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
-        dist::build_and_replace(&folder, |site| app.write_site(site, generated))
-    };
-    // The generated content needs a native build of the labs. That starts in the gaps of the page's build, and ends
-    // while the page is already being served.
-    let build_page = |generated: Option<&GeneratedContent>| {
-        with_progress("building the page", "5 min at first, seconds after a change", || {
-            let (sender, cli) = channel();
-            let app = CompiledApp::compile(mode, || {
-                // Sending fails only if the page did not build, and then the CLI is not needed.
-                thread::spawn(move || sender.send(Cli::build_unoptimized(Priority::Idle)).is_ok());
-            })?;
-            publish(&app, generated)?;
-            Ok((app, cli))
-        })
-    };
-    let build_extras =
-        |app: &CompiledApp, cli: Receiver<Result<Cli>>, published: &mut Option<GeneratedContent>| {
-            with_progress(
-                "building the course, glossary, search index, posters and playground",
-                "3 min at first",
-                || {
-                    let generated =
-                        Some(GeneratedContent::load(&cli.recv().context("building the CLI panicked")??)?);
-                    if generated != *published {
-                        publish(app, generated.as_ref())?;
-                        *published = generated;
-                        eprintln!("    reload the page to see them");
-                    }
-                    Ok(())
-                },
-            )
-        };
-
-    let mut app = Ok(build_page(None)?);
-    let server = Server::start(&folder, Config { port, ..Config::default() })
+    let server = Server::start(workspace::development_site(), Config { port, ..Config::default() })
         .with_context(|| format!("cannot listen on port {port}"))?;
+    let status = StatusPage::show(&server)?;
     println!("\n    Serving Faultscope at {} (Ctrl+C to stop)\n", server.url());
     if options.open {
         open_in_browser(&server.url());
     }
-    let mut generated = None;
+    let mut published = None;
     loop {
-        if let Err(error) = app.and_then(|(app, cli)| build_extras(&app, cli, &mut generated)) {
-            // Keep serving the last successful build.
-            eprintln!("error: {error:#}");
-        }
+        rebuild(mode, &options.site, &status, &mut published)?;
         changes.recv().context("the file watcher stopped")?;
         // Debounce: files are often saved in bursts.
         while changes.recv_timeout(DEBOUNCE).is_ok() {}
-        app = build_page(generated.as_ref()).inspect(|_| server.notify_rebuilt());
     }
+}
+
+/// Builds the site once, and shows it or the build's error. `published` is the generated content that the site has.
+fn rebuild(
+    mode: BuildMode,
+    options: &site::Options,
+    status: &StatusPage<'_>,
+    published: &mut Option<GeneratedContent>,
+) -> Result<()> {
+    let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
+        dist::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
+    };
+    // The page does not wait for the generated content, which needs a native build of the labs.
+    let mut content = None;
+    let app = with_progress("building the page", "3 min at first, seconds after a change", || {
+        let total = site::count_packages()?;
+        let (app, pending) = site::build(mode, options, &|built| status.set_progress(built, total));
+        content = Some(pending);
+        app.and_then(|app| publish(&app, published.as_ref()).map(|()| app))
+    });
+    match &app {
+        Ok(_) => status.show_site(),
+        Err(error) => status.show_error(error)?,
+    }
+    let Some(content) = content else { return Ok(()) };
+    let description = "building the course, glossary, search index, posters and playground";
+    let result = with_progress(description, "2 min at first", || {
+        let generated = content.wait();
+        // Without a page, the content is of no use, and its errors would repeat those of the page.
+        let Ok(app) = &app else { return Ok(()) };
+        let generated = Some(generated?);
+        if generated != *published {
+            publish(app, generated.as_ref())?;
+            *published = generated;
+            eprintln!("    reload the page to see them");
+        }
+        Ok(())
+    });
+    result.or_else(|error| status.show_error(&error))
 }
 
 /// Watches the sources. The channel receives a message per change until the watcher is dropped.

@@ -67,6 +67,8 @@ pub(crate) enum Command {
     /// Print the frames that the web app shows while it loads.
     #[command(hide = true)]
     FirstFrames {
+        /// The lab's id.
+        lab: String,
         /// A run that the home page features, and the virtual time of its frame.
         #[arg(value_name = "TIME=RUN", value_parser = parse_featured_run)]
         featured: Vec<(u64, String)>,

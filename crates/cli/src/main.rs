@@ -83,7 +83,7 @@ fn dispatch(command: &Command, out: &mut dyn Write) -> Result<CliOutcome, CliErr
         Command::Bench(args) => bench::execute(args, out),
         Command::Experiment(args) => experiment::execute(args, out),
         Command::Interpreter { file } => program::write_interpreter(file),
-        Command::FirstFrames { featured } => first_frames::execute(featured, out),
+        Command::FirstFrames { lab, featured } => first_frames::execute(lab, featured, out),
         Command::Tool(args) => tools::run(args, out),
     }
 }

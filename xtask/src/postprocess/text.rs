@@ -11,17 +11,17 @@ use crate::workspace;
 const LABELS_SOURCE: &str = "static/labels.i18n";
 
 /// The rendered interface labels of the generated pages, by id.
-pub(super) struct Labels(BTreeMap<String, String>);
+pub(crate) struct Labels(BTreeMap<String, String>);
 
 impl Labels {
-    pub(super) fn load() -> Result<Self> {
+    pub(crate) fn load() -> Result<Self> {
         let source = fs_err::read_to_string(workspace::root().join(LABELS_SOURCE))?;
         let entries = parse(&source).context(LABELS_SOURCE)?;
         let labels = entries.iter().map(|entry| Ok((entry.rest.to_owned(), render_entry(entry)?)));
         labels.collect::<Result<_>>().map(Self).context(LABELS_SOURCE)
     }
 
-    pub(super) fn get(&self, id: &str) -> Result<&str> {
+    pub(crate) fn get(&self, id: &str) -> Result<&str> {
         self.0.get(id).map(String::as_str).with_context(|| format!("{LABELS_SOURCE} lacks `text {id}`"))
     }
 
@@ -62,7 +62,7 @@ pub(super) fn render_entry(entry: &Entry<'_>) -> Result<String> {
 }
 
 /// Renders both languages. The style sheet shows only one.
-pub(super) fn render_bilingual(Bilingual { en, zh }: &Bilingual) -> String {
+pub(crate) fn render_bilingual(Bilingual { en, zh }: &Bilingual) -> String {
     format!("<i lang=\"en\">{}</i><i lang=\"zh-CN\">{}</i>", escape_html(en), escape_html(zh))
 }
 
