@@ -16,7 +16,7 @@ checks![
     Once(compared_runs_share_actions_and_cursor),
     Once(invalid_comparison_setting_shows_inline_error),
     Once(invalid_comparison_falls_back_to_first_run),
-    SampleLabs(compared_diagrams_stack_on_phone)
+    EveryLab(compared_diagrams_stack_on_phone)
 ];
 
 /// Returns the rows of the cost table as `[label, first run, second run]`.

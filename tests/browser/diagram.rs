@@ -15,7 +15,7 @@ checks![
     SampleLabs(mouse_drag_moves_node_and_survives_reload),
     SampleLabs(touch_drag_moves_node_but_tap_does_not),
     Once(keys_move_and_reset_node),
-    SampleLabs(popover_does_not_cover_selection),
+    EveryLab(popover_does_not_cover_selection),
     Once(popover_follows_moving_message),
     SampleLabs(swipe_creates_partition),
     Once(animates_1000_nodes_and_2000_messages)

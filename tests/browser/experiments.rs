@@ -8,7 +8,7 @@ use faultscope_labs::catalogue::experiments;
 use super::harness::{Page, View, checks};
 use super::lab_page::text_content;
 
-checks![SampleLabs(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
+checks![EveryLab(experiment_results_match_native), Once(stopped_experiment_shows_partial_results)];
 
 /// Trials per series, kept small for speed.
 const TRIALS: u64 = 12;

@@ -11,7 +11,7 @@ use super::lab_page::{
 };
 
 checks![
-    SampleLabs(every_tab_opens_its_panel_and_fits),
+    EveryLab(every_tab_opens_its_panel_and_fits),
     Once(touch_steps_plays_and_scrubs),
     EveryLab(tapping_node_opens_its_actions),
     Once(every_sheet_fits_a_phone),

@@ -1,8 +1,12 @@
-//! Test tiers, property-test configuration and WASI programs shared by the workspace's tests.
+//! Test tiers, the sample of labs, property-test configuration and WASI programs shared by the workspace's tests.
 
 pub mod modules;
 
 use proptest::test_runner::{Config, RngSeed};
+
+/// The ids of the labs for a test that is too slow to run on all: the three core labs, and one whose diagram has
+/// hotspots. Whatever depends on the lab must also have a test that runs on every lab.
+pub const SAMPLE_LABS: [&str; 4] = ["raft", "ring", "commit", "clocks"];
 
 /// The thoroughness of a test run, selected by `FAULTSCOPE_TIER=full|exhaustive`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

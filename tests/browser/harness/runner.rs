@@ -9,13 +9,11 @@ use std::{env, thread};
 
 use faultscope_framework::lab::Lab;
 use faultscope_labs::LABS;
+use faultscope_testing::SAMPLE_LABS;
 use libtest_mimic::{Arguments, Trial};
 
 use super::browser::{Browser, SUPERVISOR_ARG, supervise};
 use super::tier::{is_exhaustive, is_main_paths_only};
-
-/// Labs with contrasting layouts and message patterns.
-const SAMPLE_LABS: [&str; 3] = ["raft", "ring", "queue"];
 
 static DURATIONS: Mutex<Vec<(Duration, String)>> = Mutex::new(Vec::new());
 
@@ -41,6 +39,7 @@ pub(crate) enum Scope {
     /// A check whose outcome depends on the lab.
     EveryLab(fn(&'static Lab)),
     /// A check of an interaction that all labs share. It runs on [`SAMPLE_LABS`], or on all in the exhaustive tier.
+    /// A native test must check for every lab whatever in it depends on the lab.
     SampleLabs(fn(&'static Lab)),
 }
 

@@ -15,7 +15,7 @@ use faultscope_framework::run::import;
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::Session;
-use faultscope_labs::{LABS, catalogue};
+use faultscope_labs::catalogue;
 use faultscope_scene::Theme;
 
 /// The default time between frames, in milliseconds.
@@ -54,11 +54,6 @@ pub(crate) fn lesson_link(lesson: &Lesson, index: usize) -> String {
 /// Returns a lab's lessons.
 pub(crate) fn lessons_of(lab: &Lab) -> impl Iterator<Item = Lesson> + use<> {
     lab.lessons.iter().map(|source| Lesson::parse(source.text).unwrap())
-}
-
-/// Returns the labs for a test whose behaviour hardly depends on the lab.
-pub(crate) fn sample_labs() -> impl Iterator<Item = &'static Lab> {
-    LABS.iter().copied().take(faultscope_testing::by_tier(6, usize::MAX))
 }
 
 /// Opens the run of a history entry, as the application does.

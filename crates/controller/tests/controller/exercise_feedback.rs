@@ -209,22 +209,20 @@ fn check_exercise(lesson: &Lesson, index: usize, is_core: bool) -> Vec<String> {
     problems
 }
 
-/// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel. The quick tier covers the core
-/// lessons and every eighth of the others.
+/// Checks one of [`SHARDS`] parts of the exercises, so that the parts run in parallel.
 fn check_shard(shard: usize) {
     let sources =
         faultscope_labs::all_labs().flat_map(|lab| lab.lessons.iter().map(move |source| (lab, source)));
     let mut problems = Vec::new();
-    for (number, (lab, source)) in sources.skip(shard).step_by(SHARDS).enumerate() {
+    for (lab, source) in sources.skip(shard).step_by(SHARDS) {
         let lesson = Lesson::parse(source.text).unwrap();
         for (index, step) in lesson.steps.iter().enumerate() {
             let Some(goal) = &step.goal else { continue };
-            let mut found = Vec::new();
-            if goal.progress.is_none() || !(1..=2).contains(&goal.hints.len()) {
-                found.push("the goal needs `progress` and one or two hints".to_owned());
-            } else if source.is_core || number % by_tier(3, 1) == 0 {
-                found = check_exercise(&lesson, index, source.is_core);
-            }
+            let found = if goal.progress.is_none() || !(1..=2).contains(&goal.hints.len()) {
+                vec!["the goal needs `progress` and one or two hints".to_owned()]
+            } else {
+                check_exercise(&lesson, index, source.is_core)
+            };
             problems.extend(found.iter().map(|problem| format!("{}/{}: {problem}", lab.id, source.id)));
         }
     }

@@ -15,7 +15,7 @@ use faultscope_framework::run::playback::Pace;
 use faultscope_labs::LABS;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion, sample_labs};
+use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
 
 /// Opens a lab and plays the first step of its first lesson.
 fn open_lesson(lab: &Lab, environment: Environment) -> Page {
@@ -100,7 +100,7 @@ fn skipped_lesson_is_not_marked_done() {
 
 #[test]
 fn reduced_motion_skips_transitions() {
-    for lab in sample_labs() {
+    for lab in LABS {
         assert_eq!(measure_transition(&mut open_lesson(lab, reduced_motion())), (1, 0.0), "{}", lab.id);
     }
 }
@@ -141,7 +141,7 @@ fn open_question_hides_revealing_verdicts() {
 
 #[test]
 fn url_records_lesson_and_step() {
-    for lab in sample_labs() {
+    for lab in LABS {
         let mut page = open_lesson(lab, reduced_motion());
         page.send_lesson(LessonIntent::Next);
         assert!(page.url().contains(&format!("story_{}_2", lab.lessons[0].id)), "{}", page.url());

@@ -5,6 +5,7 @@ mod binaries;
 mod branches;
 mod driver;
 mod effects;
+mod every_lab;
 mod exercise_feedback;
 mod exercises;
 mod failure_steps;

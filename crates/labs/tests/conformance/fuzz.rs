@@ -184,8 +184,7 @@ fn expensive_specs_open_incrementally(lab: &'static Lab) {
             ]
         })
         .collect();
-    // A stride of five rotates through the four kinds of spec.
-    for text in all.iter().step_by(by_tier(3, 1)) {
+    for text in &all {
         let session = faultscope_labs::catalogue::open_incrementally(text)
             .unwrap_or_else(|error| panic!("{text:.120}: {error:?}"));
         assert!(session.len() <= OPEN_STEP_BUDGET, "{text:.120}: {} steps at once", session.len());

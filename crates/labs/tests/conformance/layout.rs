@@ -11,7 +11,6 @@ use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, Weight, out_of_view};
 use faultscope_sim::{KeyedRandom, NodePosition};
-use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
 use super::{qualified_name, trial, variants};
@@ -51,7 +50,7 @@ fn diagrams_are_legible(lab: &'static Lab) {
             faultscope_labs::open_spec(&spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
         session.play_ahead(UNTIL_US, 100_000);
         let last = session.len();
-        let intervals = by_tier(15, 60);
+        let intervals = 60;
         for sample in 0..=intervals {
             session.seek_step(last * sample / intervals);
             let next_us = session.run().index().get(session.step() as usize).map(|entry| entry.at_us);
