@@ -5,7 +5,7 @@ use std::fmt;
 use data_encoding::BASE64URL_NOPAD;
 use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::run::import::percent_decode;
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use crate::Error;
 use crate::name::printable;
@@ -118,7 +118,7 @@ impl Assignment {
 }
 
 fn checksum(body: &str) -> String {
-    format!("{:08x}", stable_hash(body) as u32)
+    format!("{:08x}", hash_text(body) as u32)
 }
 
 impl fmt::Display for Assignment {

@@ -5,7 +5,7 @@
 
 mod package;
 
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 use serde::{Deserialize, Serialize};
 
 pub use self::package::{APP_FILE, package};
@@ -65,7 +65,7 @@ impl Launch {
     fn name(&self) -> Result<Name, Error> {
         let name = String::from_iter(self.student_name.chars().take(NAME_PART_CHARS));
         Name::new(&match &self.student_id {
-            id if id.len() > NAME_PART_CHARS => format!("{name} ({:x})", stable_hash(id)),
+            id if id.len() > NAME_PART_CHARS => format!("{name} ({:x})", hash_text(id)),
             id => format!("{name} ({id})"),
         })
     }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use faultscope_practice::Response;
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 use serde::{Deserialize, Serialize};
 
 use crate::{Assignment, Name};
@@ -91,7 +91,7 @@ impl Work {
 
     /// Returns the seed of a zero-based attempt. Never show it to the student, who could open it in *Practice*.
     pub fn seed(&self, task: TaskId, attempt: usize) -> u64 {
-        stable_hash(&format!("{}/{}/{task}/{attempt}", self.assignment.id(), self.name.key()))
+        hash_text(&format!("{}/{}/{task}/{attempt}", self.assignment.id(), self.name.key()))
     }
 
     /// Returns how often the student has viewed a task's solution. Each time replaces an exercise's seed.

@@ -19,7 +19,7 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
-use faultscope_sim::{RunSpec, stable_hash};
+use faultscope_sim::{RunSpec, hash_text};
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use serde_json::json;
 
@@ -227,7 +227,7 @@ impl TaskCache {
     /// seed of the student's link again even if the list has changed.
     fn pick_seed(&mut self, name: &str) -> u64 {
         let own = self.get_or_create(self.lesson.run.seed).as_ref().ok();
-        let fitting = candidate_seeds(stable_hash(&name), own).find(|&seed| self.get_or_create(seed).is_ok());
+        let fitting = candidate_seeds(hash_text(name), own).find(|&seed| self.get_or_create(seed).is_ok());
         fitting.unwrap_or_else(|| {
             eprintln!(
                 "faultscope: {}: found no other seed that fits; using the lesson's own",

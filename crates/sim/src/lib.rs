@@ -31,7 +31,7 @@ mod world;
 
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
 pub use config::{SERVICE_ROLE, SimConfig};
-pub use hash::{KeyedRandom, StableHasher, stable_hash};
+pub use hash::{KeyedRandom, StableHasher, hash_parts, hash_text, stable_hash};
 pub use monitor::{
     FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
 };

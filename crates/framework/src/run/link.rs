@@ -10,10 +10,8 @@
 //! slightly shorter than with DEFLATE, and the page saves the 16 KB of the usual DEFLATE crate. The header
 //! holds the text length as a LEB128 varint and a two-byte checksum.
 
-use std::hash::Hasher;
-
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, StableHasher};
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, hash_text};
 
 use crate::lab::open_error::{LinkError, OpenError};
 use crate::run::lesson_link;
@@ -138,13 +136,8 @@ fn decompress_payload(encoded: &str) -> Result<String, LinkError> {
     if checksum(&text) == stored_checksum { Ok(text) } else { Err(LinkError::Corrupt) }
 }
 
-/// Hashes the text's bytes and a `0xff` terminator. It avoids `Hash for str`, which may change between Rust
-/// versions.
 fn checksum(text: &str) -> [u8; 2] {
-    let mut hasher = StableHasher::new(0);
-    hasher.write(text.as_bytes());
-    hasher.write_u8(0xff);
-    let [first, second, ..] = hasher.finish().to_le_bytes();
+    let [first, second, ..] = hash_text(text).to_le_bytes();
     [first, second]
 }
 

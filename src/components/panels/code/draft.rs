@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use faultscope_framework::lab::{code_setting, text_setting};
-use faultscope_sim::stable_hash;
+use faultscope_sim::hash_text;
 
 use crate::platform::storage;
 
@@ -62,7 +62,7 @@ impl Draft {
 }
 
 fn hash(value: &str) -> String {
-    format!("{:x}", stable_hash(&value))
+    format!("{:x}", hash_text(value))
 }
 
 /// Records that the user has run the program with this setting value.

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{
     Action, ActionTime, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig,
-    StepKind, sort_by_time, stable_hash,
+    StepKind, hash_parts, sort_by_time,
 };
 
 use self::settings::MAX_COUNT;
@@ -100,7 +100,7 @@ impl Trial {
     #[must_use]
     pub fn swarm(self, fixed_keys: &[&str]) -> Self {
         // Variants of a lab have the same settings, so a common stream would try the same values on each.
-        let seed = stable_hash(&(self.seed, self.variant.info().id));
+        let seed = hash_parts(&[self.seed], &[self.variant.info().id]);
         let draws = &mut RandomStream::new(seed, "swarm");
         let settings = settings::draw(draws, self.variant, &self.settings, fixed_keys);
         let config = build_config(self.variant, &settings, self.seed, false);

@@ -5,7 +5,7 @@
 use std::any::Any;
 
 use faultscope_core::{Environment, NodeId};
-use faultscope_sim::{Status, stable_hash};
+use faultscope_sim::{Status, hash_parts};
 use serde_json::Value;
 
 use super::server::Server;
@@ -54,7 +54,7 @@ pub(in crate::playground) fn gate(world: &dyn Any, client: NodeId, number: u64, 
     let Some(index) = number.checked_sub(params.update_window).filter(|_| params.is_finite()) else {
         // Each request has a slot of time, and a random place within it.
         let slot = number * world.clients().len() as u64 + u64::from(client.number());
-        let offset = stable_hash(&(world.config().seed, slot)) % 1_000_000;
+        let offset = hash_parts(&[world.config().seed, slot], &[]) % 1_000_000;
         return Some((slot * 1_000_000 + offset).checked_div(params.rate).unwrap_or(due_us));
     };
     // A poll may return only a part of a log, so one client keeps polling.
