@@ -3,6 +3,9 @@
 //! The program is split into chunks at functions marked `wasm_split`, and `static/chunk-loader.js` fetches them.
 //! Anything reachable without such a function lands in the initial chunk, so the root component accesses runs
 //! only through the traits below.
+//!
+//! The other such functions are in the labs' `catalogue` module, `src/pages/home/lazy_previews.rs` and
+//! `src/pages/lab/{lazy_panels,embedded}.rs`. `cargo xtask sizes` checks each chunk's budget.
 
 pub(crate) mod run_loader;
 

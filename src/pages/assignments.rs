@@ -1,5 +1,8 @@
 //! The assignment pages: setting one, working on it, and grading the hand-ins. Their logic is in
 //! `faultscope_assignment`.
+//!
+//! To show a lesson or an exercise, the page renders the lab page inside itself, and follows it through its `observer`.
+//! This page and the practice page are chunks of their own, and bring their style sheets with them.
 
 mod builder;
 mod content;

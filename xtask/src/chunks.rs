@@ -3,6 +3,9 @@
 //! `xtask/split` divides the linked module into a main module and many small *fragments*, one for each set
 //! of chunks that share code. This module merges them into a few content-addressed, [packed](packing) files.
 //! Development and single-file builds are not split, and use `static/chunk-loader-stub.js` instead.
+//!
+//! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
+//! the others.
 
 mod import_names;
 mod packing;

@@ -1,4 +1,6 @@
 //! One student's work and the marks that replaying it gives.
+//!
+//! The replay proceeds in bounded steps, and is the same for the student, the teacher and the CLI.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
 //! A student's answers, and the seeds that they belong to.
+//!
+//! A seed is a hash of the assignment's id, the student's name, the task and the attempt. Each attempt has a
+//! fingerprint of what was asked, so changing a skill makes older answers unverifiable rather than wrong.
 
 use std::fmt;
 

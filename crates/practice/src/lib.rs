@@ -5,6 +5,10 @@
 //! every language, so the page, the exports and the tests all read the same facts.
 //!
 //! This crate knows no protocol. The skills themselves are in `faultscope_skills`.
+//!
+//! A figure is a set of tables, a ring or a timeline. It is not the lab's diagram, which often shows the answer. The
+//! page draws it as SVG with a button over each choice, and *Watch it happen* plays the question's `Replay` in the
+//! lab's diagram. The tests' oracles see only the text and the figure, which shows that those suffice to answer.
 
 pub mod export;
 pub mod figure;

@@ -8,6 +8,17 @@
 //! To stay deterministic, the crate never reads the system clock, stores floats in its state or iterates over
 //! a hash map. It is independent of any protocol, renderer or language: errors and evidence are plain values
 //! that higher layers localise.
+//!
+//! # Fault model
+//!
+//! - A partition or loss drops a message halfway through its flight. A message past that point arrives.
+//! - A frozen or slow node queues its inputs, including expired timers, in order of arrival. Real hosts differ: libuv
+//!   before 1.45 ran timers first, and Redis reads sockets first. The actions `first.n1.timers` and `first.n1.messages`
+//!   therefore select an order. Random faults pick one, and the search tries both.
+//! - A crash clears the node's inbox, outbox and timers. The action states how many of the earliest pending writes
+//!   survive. If the config sets `has_durable_notes`, the crash step emits the notes of those writes.
+//! - Random faults are ordinary actions, and are chosen without knowledge of a variant's flaw.
+//! - Node ids are never reused.
 
 mod action;
 mod action_syntax;

@@ -2,6 +2,11 @@
 //!
 //! A run stores an index of its steps, periodic snapshots and its latest state (the head). Earlier states are
 //! reconstructed by replaying from the nearest snapshot.
+//!
+//! Logs and traces are not stored either, but replayed on demand. The memory that snapshots take is an estimate, which
+//! large protocols and monitors refine with `unshared_bytes` and `with_snapshot_bytes`. `crates/labs/tests/memory.rs`
+//! compares it with the allocator's count. Apart from protocol logs that grow with the run, a million steps take less
+//! than 64 MB.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

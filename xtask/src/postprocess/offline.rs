@@ -1,5 +1,8 @@
 //! Generates the service worker's manifest: the URL and digest of every file needed offline, and an overall
 //! version.
+//!
+//! The service worker verifies each file against its digest. Because hosts may alter HTML, a page only has to contain
+//! its digest.
 
 use std::path::Path;
 

@@ -4,6 +4,19 @@
 //! ([`World::active_faults`] is empty; message loss in the settings counts as a permanent fault), and there
 //! has been neither an intervention nor progress for [`liveness_timeout_us`]. During that time messages are delivered, timers
 //! fire and every node runs. If the assumption does not hold, the verdict is inconclusive and states why.
+//!
+//! # Rules for monitors and verdicts
+//!
+//! - An event is dated when it takes effect, not when another node learns of it. For a replicated service, that is when
+//!   a majority of disks hold it, including writes that survived a crash.
+//! - A monitor of durable state reads it whenever `Step::changes_disk` is set, whatever the kind of step.
+//! - A safety monitor judges work when it ends. A copy in flight, or a record that a consumer still has, is not lost.
+//! - An invariant whose premise never held is inconclusive.
+//! - A monitor that exceeds its limit, such as the linearizability checker, never counts as passing.
+//! - Faults and settings outside a variant's assumptions are reported with its verdicts.
+//! - The goal of breaking a naive variant needs a violation or an unmet liveness property, within the variant's
+//!   assumptions, in a run that the closest correct variant withstands. A `Referee` applies the last two conditions, in
+//!   the page as in `faultscope grade`.
 
 use faultscope_sim::{
     ActiveFault, Evidence, FaultKind, MonitorStatus, Property, PropertyKind, SimState, World,

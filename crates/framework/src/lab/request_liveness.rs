@@ -2,6 +2,9 @@
 //!
 //! A closed-loop client always has a request outstanding, so a request is overdue only once it exceeds the
 //! variant's liveness timeout. Requests pending at a node when it crashes are abandoned.
+//!
+//! The property's id is `answered`. Only an `unfair` variant, such as a lock without a queue, does not claim it. A
+//! request's deadline restarts whenever an older request is answered.
 
 use std::fmt::Display;
 

@@ -3,6 +3,12 @@
 //! Each variant is a challenge, with a workload, properties, and a starter and a solution in `programs`.
 //! The messages follow Maelstrom's protocol (`doc/workloads.md` in jepsen-io/maelstrom),
 //! except for leader election, which Maelstrom does not have.
+//!
+//! The program travels in the link as a setting. A compiled program, or the setting `conventions`, selects the task's
+//! `MaelstromTest`, which has other defaults, weaker properties and a finite workload. A `WorkloadGate` holds back its
+//! final reads until the world is quiet. They are therefore not actions, and shrinking keeps them.
+//!
+//! The playground is not in `LABS`, which lists the labs that the course and the conformance tests cover in full.
 
 mod assumptions;
 mod model;

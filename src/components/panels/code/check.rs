@@ -1,4 +1,6 @@
 //! A check of the user's program in a worker of its own, with its progress and result.
+//!
+//! *Stop* terminates the worker. The check outlives the panel, so it continues when the view or tab changes.
 
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;

@@ -1,4 +1,6 @@
 //! The rules of an exercise: which moves it offers, on the diagram or as buttons, and what they cost.
+//!
+//! The menus, the buttons and the controller's check of every action all ask the same `Exercise`.
 
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};

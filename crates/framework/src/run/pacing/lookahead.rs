@@ -1,5 +1,9 @@
 //! Paces playback that has no destination. The future is simulated on a copy of the run, so the timeline does
 //! not reveal it.
+//!
+//! Until the user chooses a speed, continuous playback plans one *passage* at a time. A passage covers the effects of
+//! the action just taken or of starting a user's program, or else the next hundred or so steps. Users' programs and
+//! runs with more than 64 nodes look less far ahead.
 
 use faultscope_sim::Run;
 

@@ -1,4 +1,9 @@
 //! The ids by which a user's program knows its nodes, in place of the simulator's.
+//!
+//! Servers are `n1`… and clients `c1`… everywhere, except in the playground. There, a binary's servers are `n0`… and
+//! services have names, on the wire and in all prose and pictures. Links, arguments and the id fields of JSON keep the
+//! simulator's ids. Text is generated with those ids too, and replaced afterwards. Quotations are skipped, because the
+//! program wrote them.
 
 use faultscope_core::NodeId;
 use faultscope_sim::RunSpec;
