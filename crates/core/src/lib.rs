@@ -6,6 +6,7 @@
 
 pub mod collections;
 mod id;
+mod params;
 mod protocol;
 mod rules;
 

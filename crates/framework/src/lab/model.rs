@@ -33,10 +33,10 @@ pub trait LabModel: Sync {
     /// The state machine that every node runs.
     type Machine: Protocol;
 
-    /// The commands of every variant. Override [`LabModel::commands`] instead if they differ by variant.
+    /// The commands of every variant, usually `command::ALL`. Override [`LabModel::commands`] instead if they differ by variant.
     const COMMANDS: &'static [CommandSchema] = &[];
 
-    /// Returns the variant's own settings, followed by [`crate::lab::schema::engine_settings`].
+    /// Returns the variant's own settings, followed by the engine's. See [`crate::lab::schema::SettingList`].
     fn settings(&self) -> Vec<Setting>;
 
     /// Returns the commands that clients or the user can issue.
