@@ -17,7 +17,8 @@ use std::{env, fs, io};
 use crate::{Entry, parse};
 use error::CodegenError;
 use text::{
-    LANGUAGES, OPTIONAL, TEXT_TYPE, child, heading, id_and_constant, location_comment, required_child, text_expr, text_exprs,
+    LANGUAGES, OPTIONAL, TEXT_TYPE, child, heading, id_and_constant, location_comment, required_child,
+    text_expr, text_exprs,
 };
 
 /// Compiles every catalogue of the current crate; call it from a build script. For example,
@@ -79,7 +80,10 @@ fn find_catalogs(folder: &Path, found: &mut Vec<PathBuf>) {
 type Resolver<'r, 'a> = &'r dyn Fn(&str) -> Option<(&'a Path, &'a str)>;
 
 /// Returns the path and blocks of the catalogue that an `import` or `from` line names.
-fn imported<'a>(line: &Entry<'_>, resolve: Resolver<'_, 'a>) -> Result<(&'a Path, Vec<Entry<'a>>), CodegenError> {
+fn imported<'a>(
+    line: &Entry<'_>,
+    resolve: Resolver<'_, 'a>,
+) -> Result<(&'a Path, Vec<Entry<'a>>), CodegenError> {
     let error = || CodegenError::new(line.line, format!("cannot find {}.i18n", line.rest));
     let (path, text) = resolve(line.rest).ok_or_else(error)?;
     Ok((path, parse(text)?))
@@ -396,7 +400,9 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "property" => &["en:", "zh:", "description", "evidence", "unmet"],
         "term" => &["en:", "zh:", "legend"],
         "variant" => &["en:", "zh:", "description", "flaw", "code"],
-        "setting" => &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"],
+        "setting" => {
+            &["en:", "zh:", "type", "default", "param", "at-most", "help", "option", "from", "unlisted"]
+        }
         "command" => &["en:", "zh:", "target", "takes", "repeats", "unlisted"],
         "argument" => &["en:", "zh:", "type", "default", "options", "ids"],
         "experiment" => &["en:", "zh:", "question", "method", "source"],

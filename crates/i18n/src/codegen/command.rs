@@ -6,7 +6,8 @@ use super::text::{child, id_and_constant, location_comment, required_child, text
 use crate::Entry;
 
 const INTEGER_TYPES: &[&str] = &["u8", "u16", "u32", "u64", "usize"];
-const EXPECTED_TYPE: &str = "expected type INTEGER-TYPE MIN..=MAX, server or server ROLE, or a line `options ID…`";
+const EXPECTED_TYPE: &str =
+    "expected type INTEGER-TYPE MIN..=MAX, server or server ROLE, or a line `options ID…`";
 
 /// Generates the modules `argument`, `command` and `command_name`, or nothing if there are no commands.
 pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, CodegenError> {
@@ -39,7 +40,8 @@ pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, Codeg
         arms += &format!("{location}{index} => Parsed::{variant}{},\n", braced(values));
 
         let targets = required_child(entry, "target")?.rest.split(", ");
-        let targets: Vec<String> = targets.map(|target| format!("{SCHEMA}::CommandTarget::{target}")).collect();
+        let targets: Vec<String> =
+            targets.map(|target| format!("{SCHEMA}::CommandTarget::{target}")).collect();
         schemas += &format!(
             "{location}pub(crate) const {constant}: {SCHEMA}::CommandSchema = {SCHEMA}::CommandSchema {{ name: {id:?}, \
              index: {index}, target: {}, arguments: &[{list}], repeats: {},\ntitle: {} }};\n",
@@ -112,7 +114,8 @@ impl Argument {
                 value_type = format!("argument::{name}");
             }
             if !is_integer {
-                let values: String = variants.iter().map(|variant| format!("{value_type}::{variant}, ")).collect();
+                let values: String =
+                    variants.iter().map(|variant| format!("{value_type}::{variant}, ")).collect();
                 value = format!("[{values}][parsed.number(#) as usize]");
             }
             format!("Choice(&{options:?})")

@@ -24,7 +24,9 @@ pub(super) fn items(
         return choice(entry, name, &strings, location);
     }
     let declared = required_child(entry, "type")?;
-    let default = || default_expr(entry)?.ok_or_else(|| CodegenError::new(entry.line, "“param” or “default” is missing"));
+    let default = || {
+        default_expr(entry)?.ok_or_else(|| CodegenError::new(entry.line, "“param” or “default” is missing"))
+    };
     let number = |integer: &str, unit: &str, bounds: &str| {
         if !INTEGER_TYPES.contains(&integer) || !bounds.contains("..=") {
             return Err(CodegenError::new(declared.line, EXPECTED_TYPE));

@@ -6,16 +6,14 @@ use faultscope_core::{Environment, NodeId};
 use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{
-    ArgumentKind, CommandSchema, CommandTarget, ParsedCommand, Setting, Settings, disabled_rules_setting,
-    engine_settings,
-};
+use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
 };
 use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
-use super::strings::{argument, command, command_name, setting, stall};
+use super::strings::command::Parsed;
+use super::strings::{command, setting, stall};
 use super::{World, properties, query};
 
 /// Delay before an unforced write becomes durable.
@@ -35,13 +33,14 @@ pub(super) struct CommitModel {
 impl LabModel for CommitModel {
     type Machine = Commit;
 
-    const COMMANDS: &'static [CommandSchema] = COMMANDS;
+    const COMMANDS: &'static [CommandSchema] = command::ALL;
 
     fn settings(&self) -> Vec<Setting> {
-        let mut settings = protocol_settings(self.protocol);
-        settings.push(disabled_rules_setting(Rule::SWITCHABLE));
-        settings.extend(engine_settings((8_000, 20_000), (3_000, 6_000)));
-        settings
+        setting::all()
+            .only_if(self.protocol == Protocol::PaxosCommit, &[setting::FAULTS.key])
+            .only_if(self.protocol != Protocol::OnePhase, &[setting::RETRY_US.key, setting::INQUIRY_US.key])
+            .with_rules(Rule::SWITCHABLE)
+            .with_engine((8_000, 20_000), (3_000, 6_000))
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Commit> {
@@ -88,59 +87,20 @@ impl CommitModel {
     pub(super) fn params(&self, settings: &Settings) -> Params {
         Params {
             variant: self.protocol,
-            without: settings.disabled_rule_mask(),
-            vote_timeout_us: settings.read(setting::VOTE_TIMEOUT_US),
-            retry_us: settings.read(setting::RETRY_US),
-            inquiry_us: settings.read(setting::INQUIRY_US),
-            prepare_work_us: settings.read(setting::PREPARE_WORK_US),
-            accounts: settings.read(setting::ACCOUNTS),
             faults: settings.read_offered(setting::FAULTS).unwrap_or(0),
-            ..Params::default()
+            ..setting::params(settings)
         }
     }
 }
 
-fn protocol_settings(protocol: Protocol) -> Vec<Setting> {
-    let mut settings = vec![setting::PARTICIPANTS.schema()];
-    if protocol == Protocol::PaxosCommit {
-        settings.push(setting::FAULTS.schema());
-    }
-    settings.extend([setting::CLIENTS.schema(), setting::VOTE_TIMEOUT_US.schema()]);
-    if protocol != Protocol::OnePhase {
-        settings.extend([setting::RETRY_US.schema(), setting::INQUIRY_US.schema()]);
-    }
-    settings.extend([
-        setting::PREPARE_WORK_US.schema(),
-        setting::ACCOUNTS.schema(),
-        setting::TRANSFERS.schema(),
-        setting::THINK_US.schema(),
-    ]);
-    settings
-}
-
-const COMMANDS: &[CommandSchema] = &[
-    command::TRANSFER.targeting(
-        CommandTarget::Client,
-        &[
-            argument::AMOUNT.argument(ArgumentKind::Number { min: 1, max: AMOUNT_LIMIT, default: 10 }),
-            argument::FROM.argument(ArgumentKind::Role(PARTICIPANT)),
-            argument::TO.argument(ArgumentKind::Role(PARTICIPANT)),
-        ],
-    ),
-    command::REFUSE.targeting(CommandTarget::Role(PARTICIPANT), &[]),
-];
-
-const AMOUNT_LIMIT: u64 = 1_000_000_000;
-
 /// Parses `refuse` or a transfer. In `transfer.10.n2.n3.n4`, n2 pays 10 each to n3 and n4, using account 1
 /// throughout.
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    let parsed = ParsedCommand::parse_variadic(COMMANDS, tokens, PARTICIPANTS_MAX as usize - 1)?;
-    Ok(match parsed.name {
-        command_name::REFUSE => Command::RefuseNext,
-        _ => Command::Transfer {
-            parts: transfer_parts(parsed.node(1), &parsed.nodes_from(2), parsed.number(0) as i64, |_| 1),
-        },
+    Ok(match command::parse(command::ALL, tokens)? {
+        Parsed::Transfer { amount, from, to } => {
+            Command::Transfer { parts: transfer_parts(from, &to, amount.into(), |_| 1) }
+        }
+        Parsed::Refuse => Command::RefuseNext,
     })
 }
 

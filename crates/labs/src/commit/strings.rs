@@ -4,8 +4,8 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::commit::{
-    Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State, TransferPart,
-    TransferRejectReason, Vote,
+    self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,
+    TransferPart, TransferRejectReason, Vote,
 };
 
 use super::query::TransactionStatus;

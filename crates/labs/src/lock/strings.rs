@@ -1,7 +1,9 @@
 //! Localised strings generated from `lock.i18n`.
 
 use faultscope_protocol::coordination::Params as ServiceParams;
-use faultscope_protocol::lock::{Command, Fsync, Message, Note, Params, Phase, Reply, StoreCommand};
+use faultscope_protocol::lock::{
+    self as protocol, Command, Fsync, Message, Note, Params, Phase, Reply, StoreCommand,
+};
 
 use crate::coordination::strings as coordination;
 

@@ -5,7 +5,7 @@
 //!
 //! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
 
-use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use faultscope_core::{CitedRules, Effects, Input, NodeId, Protocol, Uninhabited, cite, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -19,15 +19,14 @@ pub const fn sender(index: u8) -> NodeId {
     NodeId::server(1 + index as u16 % 2)
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// The number of messages that follow the plan, below 255.
-    pub acknowledgements: u8,
-    /// The time that the schedule allows for each message.
-    pub slot_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// The number of messages that follow the plan, below 255.
+        acknowledgements: u8 = 3,
+        /// The time that the schedule allows for each message.
+        slot_us: u64 = 0,
+    }
 }
 
 /// The number of slots between an attack and the next plan.

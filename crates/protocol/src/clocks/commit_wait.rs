@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{CitedRules, DisabledRules, Effects, Input, NodeId, Protocol, Uninhabited, cite};
+use faultscope_core::{CitedRules, Effects, Input, NodeId, Protocol, Uninhabited, cite, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -27,19 +27,18 @@ pub fn signed_us(time_us: u64) -> i64 {
     time_us.min(1 << 59) as i64
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// ε, the bound that TrueTime assumes on a clock's error.
-    pub uncertainty_us: u64,
-    /// How far the clock of [`POST_SERVER`] is ahead, in addition to any clock fault.
-    pub ahead_us: u64,
-    /// How far the clock of [`COMMENT_SERVER`] is behind, in addition to any clock fault.
-    pub behind_us: u64,
-    /// The time between two posts.
-    pub post_interval_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// ε, the bound that TrueTime assumes on a clock's error.
+        uncertainty_us: u64 = 4_000,
+        /// How far the clock of [`POST_SERVER`] is ahead, in addition to any clock fault.
+        ahead_us: u64 = 4_000,
+        /// How far the clock of [`COMMENT_SERVER`] is behind, in addition to any clock fault.
+        behind_us: u64 = 4_000,
+        /// The time between two posts.
+        post_interval_us: u64 = 25_000,
+    }
 }
 
 impl Params {

@@ -66,7 +66,7 @@ mod termination;
 
 pub use client::{Client, OpenTransfer};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
-use faultscope_core::{DisabledRules, Effects, Input, NodeConfig, NodeId, Protocol, rules};
+use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{
     AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
     TransactionCost, TransactionId, TransferPart, TransferRejectReason, Vote,
@@ -163,62 +163,32 @@ pub enum BeginRecipient {
     Participant,
 }
 
-/// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The protocol to run.
-    pub variant: Variant,
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Time the coordinator waits for votes before deciding ABORT.
-    pub vote_timeout_us: u64,
-    /// Interval at which the coordinator resends an unacknowledged COMMIT.
-    pub retry_us: u64,
-    /// Delay between a participant's YES vote and its first inquiry, and between inquiries.
-    pub inquiry_us: u64,
-    /// Time a participant works, holding its locks, before voting; 0 to vote immediately.
-    pub prepare_work_us: u64,
-    /// Number of accounts per participant. Accounts are numbered from 1.
-    pub accounts: u32,
-    /// Starting balance of every account; must not be negative.
-    pub initial_balance: i64,
-    /// Time a client waits for the outcome before resending BEGIN.
-    pub begin_retry_us: u64,
-    /// Total number of BEGINs a client sends before reporting an unknown outcome; at least 1.
-    pub begin_attempts: u32,
-    /// Number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors; 0 in other
-    /// variants.
-    pub faults: u16,
-    /// The node to which clients send BEGIN.
-    pub begins_at: BeginRecipient,
-}
-
-impl Default for Params {
-    fn default() -> Self {
-        Self::DEFAULT
-    }
-}
-
-impl Params {
-    /// The default parameters, from which the lab's settings take their defaults.
-    pub const DEFAULT: Self = Self {
-        variant: Variant::TwoPhase,
-        without: DisabledRules(0),
-        vote_timeout_us: 250_000,
-        retry_us: 150_000,
-        inquiry_us: 120_000,
-        prepare_work_us: 4_000,
-        accounts: 8,
-        initial_balance: 100,
-        begin_retry_us: 500_000,
-        begin_attempts: 10,
-        faults: 0,
-        begins_at: BeginRecipient::Coordinator,
-    };
-
-    /// Returns whether `rule` is enabled.
-    pub const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
+params! {
+    /// Parameters shared by all nodes. Durations are in microseconds on the node's local clock.
+    pub struct Params for Rule {
+        /// The protocol to run.
+        variant: Variant = Variant::TwoPhase,
+        /// Time the coordinator waits for votes before deciding ABORT.
+        vote_timeout_us: u64 = 250_000,
+        /// Interval at which the coordinator resends an unacknowledged COMMIT.
+        retry_us: u64 = 150_000,
+        /// Delay between a participant's YES vote and its first inquiry, and between inquiries.
+        inquiry_us: u64 = 120_000,
+        /// Time a participant works, holding its locks, before voting; 0 to vote immediately.
+        prepare_work_us: u64 = 4_000,
+        /// Number of accounts per participant. Accounts are numbered from 1.
+        accounts: u32 = 8,
+        /// Starting balance of every account; must not be negative.
+        initial_balance: i64 = 100,
+        /// Time a client waits for the outcome before resending BEGIN.
+        begin_retry_us: u64 = 500_000,
+        /// Total number of BEGINs a client sends before reporting an unknown outcome; at least 1.
+        begin_attempts: u32 = 10,
+        /// Number of acceptor failures F that Paxos Commit tolerates, using 2F + 1 acceptors; 0 in other
+        /// variants.
+        faults: u16 = 0,
+        /// The node to which clients send BEGIN.
+        begins_at: BeginRecipient = BeginRecipient::Coordinator,
     }
 }
 

@@ -148,13 +148,7 @@ impl Adversary {
 }
 
 fn params(replicas: u16) -> Params {
-    Params {
-        replicas,
-        checkpoint_interval: 2,
-        retransmit_us: 100_000,
-        view_timeout_us: 250_000,
-        ..Params::default()
-    }
+    Params { replicas, has_random_lies: false, checkpoint_interval: 2, ..Params::default() }
 }
 
 /// Runs an asynchronous period and then a synchronous one, and returns the property that was violated, if any.

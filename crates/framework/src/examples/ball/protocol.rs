@@ -1,7 +1,7 @@
 //! The protocol: a player holds the ball for a while and then throws it to the next. In a real lab, this file
 //! belongs in the protocol crate.
 
-use faultscope_core::{Effects, Input, Protocol, Uninhabited};
+use faultscope_core::{Effects, Input, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 /// A player's state, which is also its durable state.
@@ -27,11 +27,12 @@ pub(super) enum Note {
     Caught { number: u64 },
 }
 
-/// The protocol's timing parameters, in microseconds.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub(super) struct Params {
-    pub(super) hold_us: u64,
-    pub(super) retry_timeout_us: Option<u64>,
+params! {
+    /// The protocol's timing parameters, in microseconds.
+    pub(super) struct Params {
+        hold_us: u64 = 5_000,
+        retry_timeout_us: Option<u64> = None,
+    }
 }
 
 impl faultscope_core::Message for Message {

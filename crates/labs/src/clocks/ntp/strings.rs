@@ -1,7 +1,7 @@
 //! Localised strings generated from `ntp.i18n`.
 
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Reply};
+use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/clocks/ntp/ntp.rs"));
 

@@ -17,7 +17,6 @@ use self::assumptions::{ASSUMPTIONS, TIMELY_CONFIRMS};
 use self::model::WorkQueueModel;
 use self::strings::{setting, variant};
 use super::strings::property;
-use super::strings::setting as shared;
 
 pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
 pub(super) type Node<'a> = TypedNode<'a, WorkQueueNode>;
@@ -53,14 +52,14 @@ pub(super) static CONFIRMS: VariantRow<WorkQueueModel> = variant::CONFIRMS
         // A delivery limit is allowed, since this variant does not claim `work-done`.
         setting_constraints: &[TIMELY_CONFIRMS],
     })
-    .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), shared::WORK_US.preset(200_000)]);
+    .preset(&[setting::WORKERS.preset(1), setting::PUBLISHERS.preset(2), setting::WORK_US.preset(200_000)]);
 pub(super) static PERSISTENT_ONLY: VariantRow<WorkQueueModel> = variant::PERSISTENT_ONLY
     .naive(LOST_BEFORE_FLUSH, ASSUMPTIONS, &[property::CONFIRMED_KEPT])
     .row(WorkQueueModel { setting_constraints: &[] })
     .preset(&[
         setting::WORKERS.preset(1),
         setting::PUBLISHERS.preset(2),
-        shared::WORK_US.preset(200_000),
+        setting::WORK_US.preset(200_000),
         without![Rule::Confirm],
-        shared::FLUSH_US.preset(1_000_000),
+        setting::FLUSH_US.preset(1_000_000),
     ]);

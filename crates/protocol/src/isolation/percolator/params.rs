@@ -1,6 +1,6 @@
 //! The nodes, initial data, rules and parameters.
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::{NodeId, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -42,24 +42,19 @@ pub enum Stage {
     CommitSecondary,
 }
 
-/// The parameters of a run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Params {
-    /// The disabled rules.
-    pub without: DisabledRules,
-    /// Whether clients run random transactions, instead of one stage per command.
-    pub is_automatic: bool,
-    /// How long a reader waits for a lock before it reads again and, if the lock remains, cleans it up.
-    pub lock_timeout_us: u64,
-    /// The time after which an unanswered request is sent again.
-    pub retry_us: u64,
+params! {
+    /// The parameters of a run.
+    pub struct Params for Rule {
+        /// Whether clients run random transactions, instead of one stage per command.
+        is_automatic: bool = true,
+        /// How long a reader waits for a lock before it reads again and, if the lock remains, cleans it up.
+        lock_timeout_us: u64 = 80_000,
+        /// The time after which an unanswered request is sent again.
+        retry_us: u64 = 0,
+    }
 }
 
 impl Params {
-    pub(super) const fn is_enabled(&self, rule: Rule) -> bool {
-        self.without.is_enabled(rule as u8)
-    }
-
     /// Returns the stages of a transfer in the order in which they run.
     pub const fn stages(&self) -> [Stage; 5] {
         let (first, second) = match self.is_enabled(Rule::PrimaryFirst) {

@@ -8,8 +8,7 @@ use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER, signed_us}
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
 
 use super::history::{Exchange, Transaction};
-use crate::clocks::commit_wait::model::build_params;
-use crate::clocks::commit_wait::strings::{self, millis};
+use crate::clocks::commit_wait::strings::{self, millis, setting};
 use crate::clocks::commit_wait::{Node, World};
 
 /// The space beyond the window for the label of a timestamp.
@@ -47,7 +46,7 @@ pub(super) fn draw(
     Panel { exchange, is_replay }: Panel<'_>,
     (from_us, until_us): (i64, i64),
 ) {
-    let params = build_params(diagram.settings());
+    let params = setting::params(diagram.settings());
     let axis = plot.take_bottom(40.0);
     let cells = if diagram.is_wide() {
         let mut column = plot.take_left(146.0);
@@ -96,7 +95,7 @@ pub(super) fn draw(
 /// Returns the range of true time to show. It is the same with and without commit wait, so that two runs line up,
 /// and grows only if a fault moves something outside it.
 pub(super) fn window(diagram: &Diagram<'_>, panels: &[Panel<'_>]) -> (i64, i64) {
-    let params = build_params(diagram.settings());
+    let params = setting::params(diagram.settings());
     let [uncertainty_us, behind_us, latency_us, now_us] =
         [params.uncertainty_us, params.behind_us, diagram.settings().read(LATENCY_US).1, diagram.now_us()]
             .map(signed_us);
