@@ -6,7 +6,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::Intent;
 use faultscope_controller::notice::counterexample_actions;
 use faultscope_controller::view::icon::Icon;
-use faultscope_controller::view::panels::search_form::{BOUNDS, BoundInputs, open_request, widened};
+use faultscope_controller::view::panels::search_form::{BOUNDS, Bound, BoundInputs, open_request, widened};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
@@ -66,7 +66,7 @@ struct PropertyResult {
 #[component]
 pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let lang = props.lang;
-    let inputs = use_state(|| BOUNDS.map(|(_, _, default)| default.to_owned()));
+    let inputs = use_state(|| BOUNDS.map(|(_, _, default, _)| default.to_owned()));
     let pending_writes = use_state(|| false);
     // If the run has no actions yet, start near a known violation.
     let session = props.handle.read();
@@ -147,7 +147,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
 /// Renders the input for one bound.
 fn bound_field(
     index: usize,
-    &(key, title, _): &(&'static str, LocalizedText, &str),
+    &(key, title, ..): &Bound,
     inputs: &UseStateHandle<BoundInputs>,
     lang: Lang,
 ) -> Html {

@@ -73,7 +73,9 @@ fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
             }
             return seek(controller, |session| session.go_to(position, u64::MAX));
         }
-        "start" | "end" | "loop" => return set_clip(controller, verb, number()?),
+        "start" => return set_clip(controller, ClipOption::Start, number()?),
+        "end" => return set_clip(controller, ClipOption::End, number()?),
+        "loop" => return set_clip(controller, ClipOption::Loop, number()?),
         _ => return Err(invalid()),
     };
     controller.on_intent(intent);
@@ -105,21 +107,27 @@ fn seek(controller: &mut Controller, move_cursor: impl FnOnce(&mut Session) -> b
     }
 }
 
-fn set_clip(controller: &mut Controller, verb: &str, value: u64) -> Result<(), String> {
+enum ClipOption {
+    Start,
+    End,
+    Loop,
+}
+
+fn set_clip(controller: &mut Controller, option: ClipOption, value: u64) -> Result<(), String> {
     let Some(clip) = &mut controller.clip else { return Ok(()) };
-    match verb {
-        "start" => {
+    match option {
+        ClipOption::Start => {
             clip.start_us = Some(value);
             return seek(controller, |session| session.advance(value, MAX_SEEK_STEPS));
         }
-        "end" => {
+        ClipOption::End => {
             clip.end_us = Some(value);
             // The end may lie within the warm-up that the opening scenario skips.
             if controller.environment.is_lab_link && clip.start_us.is_none() {
-                return set_clip(controller, "start", 0);
+                return set_clip(controller, ClipOption::Start, 0);
             }
         }
-        _ => {
+        ClipOption::Loop => {
             clip.is_looping = value != 0;
             // Most runs never end, so loop over the span that opening simulates.
             clip.end_us.get_or_insert(controller.run.read().end_us());

@@ -205,9 +205,9 @@ fn parse_step(block: &Entry<'_>, bindings: &mut Bindings) -> Result<LessonStep, 
             continue;
         }
         match canonical(entry.keyword) {
-            "until" | "do" | "assert" => {
-                step.directives.push(parse_directive(entry.keyword, entry, bindings)?);
-            }
+            "until" => step.directives.push(parse_directive(DirectiveKind::Until, entry, bindings)?),
+            "do" => step.directives.push(parse_directive(DirectiveKind::Do, entry, bindings)?),
+            "assert" => step.directives.push(parse_directive(DirectiveKind::Assert, entry, bindings)?),
             "watch" => {
                 let names = entry.expect_argument("watch TYPE…")?.split_whitespace();
                 step.watched_types.extend(names.map(|name| (entry.line, name.to_owned())));
@@ -264,12 +264,16 @@ fn parse_pace(entry: &Entry<'_>) -> Result<Pace, LessonError> {
 #[derive(Default)]
 pub(super) struct Bindings(pub(super) Vec<(String, NodeId)>);
 
-fn parse_directive(kind: &str, entry: &Entry<'_>, bindings: &mut Bindings) -> Result<Directive, LessonError> {
-    let (kind, argument) = match kind {
-        "until" => (DirectiveKind::Until, entry.expect_argument("until PREDICATE")?),
-        "do" => (DirectiveKind::Do, entry.expect_argument("do ACTION")?),
-        _ => (DirectiveKind::Assert, entry.expect_argument("assert PREDICATE")?),
-    };
+fn parse_directive(
+    kind: DirectiveKind,
+    entry: &Entry<'_>,
+    bindings: &mut Bindings,
+) -> Result<Directive, LessonError> {
+    let argument = entry.expect_argument(match kind {
+        DirectiveKind::Until => "until PREDICATE",
+        DirectiveKind::Do => "do ACTION",
+        DirectiveKind::Assert => "assert PREDICATE",
+    })?;
     build_directive(kind, argument, entry, bindings)
 }
 

@@ -21,7 +21,7 @@ use serde_json::{Map, Value};
 use self::history::{Remark, Timelines};
 use self::money::Money;
 use super::model::RecoveryModel;
-use super::query::{self, phase, storage};
+use super::query::{self, Phase, phase, storage};
 use super::strings::{self, branch_letter, command, dollars, evidence, property, timer_name};
 use super::{Node, World};
 
@@ -69,9 +69,9 @@ impl LabView for RecoveryModel {
             Some(RecoveryNode::Branch(branch)) => {
                 appearance.role = dollars(branch.account.balance);
                 let (outline, remark) = match phase(node, branch) {
-                    "recording" => (Outline::Tentative, strings::RECORDING.get(lang)),
-                    "tentative" => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
-                    _ => (Outline::Plain, ""),
+                    Phase::Recording => (Outline::Tentative, strings::RECORDING.get(lang)),
+                    Phase::Tentative => (Outline::Tentative, strings::NOT_SENDING.get(lang)),
+                    Phase::Running => (Outline::Plain, ""),
                 };
                 (appearance.outline, appearance.remark) = (outline, remark.to_owned());
             }
