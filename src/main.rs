@@ -6,6 +6,7 @@
 mod app;
 mod components;
 mod lazy;
+mod page_context;
 mod pages;
 mod platform;
 mod shortcuts;

@@ -11,3 +11,4 @@ pub(crate) mod route;
 pub(crate) mod size_observer;
 pub(crate) mod storage;
 pub(crate) mod styles;
+pub(crate) mod test_api;

@@ -1,6 +1,6 @@
 //! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
 
-use faultscope_controller::intent::Intent;
+use faultscope_controller::intent::{ErasedValue, Intent};
 use faultscope_controller::view::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::lab::Lab;
@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use crate::components::binary_picker::binary_picker;
 use crate::components::error_card::LoadFailure;
-use crate::lazy::BinaryProps;
+use crate::page_context::SharedRun;
 use crate::platform::{binary_store, host};
 use crate::strings;
 
@@ -21,6 +21,27 @@ use crate::strings;
 pub(crate) struct Loaded {
     lab: &'static Lab,
     digest: String,
+}
+
+/// A compiled program to load. Nothing is requested while both fields are `None`.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct BinaryRequest {
+    /// The link that cannot open without the program.
+    pub(crate) link: Option<String>,
+    /// The `File` that the user has chosen or dropped.
+    pub(crate) file: Option<ErasedValue>,
+}
+
+/// Properties of the card that loads a compiled program.
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct BinaryProps {
+    pub(crate) request: BinaryRequest,
+    /// The displayed run, if any.
+    pub(crate) run: Option<SharedRun>,
+    pub(crate) lang: Lang,
+    /// Receives intents that affect the whole application.
+    pub(crate) on_intent: Callback<Intent>,
+    pub(crate) dismiss: Callback<()>,
 }
 
 /// What the card shows.

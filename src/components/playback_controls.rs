@@ -12,7 +12,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::components::timeline::Playhead;
+use crate::components::playhead::Playhead;
 use crate::strings;
 
 /// The inputs of the playback controls.

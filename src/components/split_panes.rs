@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 
 use faultscope_controller::intent::Intent;
-use faultscope_controller::view::panes::{PANES, Pane, PaneLayout};
+use faultscope_controller::panes::{PANES, Pane, PaneLayout};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, PointerEvent};

@@ -25,7 +25,7 @@ use yew::prelude::*;
 use self::index::Index;
 use self::student::Student;
 use self::teacher::Teacher;
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::platform::{focus, host, route, styles};
 use crate::strings;
 

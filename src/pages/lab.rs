@@ -29,9 +29,9 @@ use gloo::timers::callback::Timeout;
 use listeners::WindowListeners;
 use yew::prelude::*;
 
+use crate::components::playhead::Playhead;
 use crate::components::spacetime::SpacetimeCanvas;
 use crate::components::split_panes;
-use crate::components::timeline::Playhead;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, host, lab_views, route};
 use crate::state::progress;

@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::question::{QuestionView, adopt_styles};
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::platform::{embed, host, panic_screen, route};
 use crate::state::progress;
 use crate::strings;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultscope_practice::{Text, text};
 use faultscope_sim::stable_hash;
 
-use crate::name::printable;
+use crate::limits::printable;
 use crate::program::without_layout;
 use crate::{Answer, Error, Name, Scorecard, Status, Task, TaskId, TaskKind, TaskList, Work, strings};
 

@@ -7,10 +7,8 @@ use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use crate::limits::MAX_FILE_BYTES;
 use crate::{Answer, Assignment, Attempt, Error, Name, Work};
-
-/// The size of the largest file that is read, in bytes.
-pub const MAX_FILE_BYTES: usize = 2_000_000;
 
 const FORMAT: &str = "faultscope-hand-in";
 /// The format of a progress file, which students may hand in by mistake.

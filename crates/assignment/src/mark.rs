@@ -87,3 +87,11 @@ impl Mark {
         Self::zero(Status::Unverified, faultscope_practice::text!(strings::MISMATCH))
     }
 }
+
+/// The grading of one task. Each call does a bounded part of it, and the last returns the mark.
+pub(crate) type Job = Box<dyn FnMut() -> Option<Mark> + Send + Sync>;
+
+pub(crate) fn finished(mark: Mark) -> Job {
+    let mut mark = Some(mark);
+    Box::new(move || mark.take())
+}

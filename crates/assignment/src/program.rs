@@ -9,7 +9,7 @@ use faultscope_practice::text::Localize;
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
 
-use crate::scorecard::{Job, finished};
+use crate::mark::{Job, finished};
 use crate::{Mark, Status, strings};
 
 /// The totals of a program's runs at one fault level.

@@ -22,7 +22,7 @@ use serde_json::{Map, Value, json};
 
 use crate::arguments::{CheckArgs, FaultsArg};
 use crate::error::{CliError, CliOutcome};
-use crate::{program, progress, run, swarm};
+use crate::{program, progress, run};
 
 /// The results for one property across all runs.
 #[derive(Clone)]
@@ -85,16 +85,8 @@ struct CheckSummary {
     properties: BTreeMap<(usize, &'static str), PropertySummary>,
 }
 
-/// Runs the trials and prints the results.
-pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
-    match swarm::whole_lab(args) {
-        Some(lab) => swarm::execute(args, lab, out),
-        None => check_variant(args, out),
-    }
-}
-
 /// Checks the one variant that the arguments select.
-pub(crate) fn check_variant(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
+pub(crate) fn execute(args: &CheckArgs, out: &mut dyn Write) -> Result<CliOutcome, CliError> {
     let spec = run::resolve_spec(&args.selection)?;
     if !spec.actions.is_empty() {
         return Err(CliError::Input(

@@ -26,8 +26,8 @@ use serde_json::json;
 use self::submissions::{Submission, load_submissions};
 use crate::arguments::{GradeArgs, GradeFormat};
 use crate::error::{CliError, CliOutcome};
-use crate::run::read_file;
-use crate::{lesson, program, strings};
+use crate::input::{load_lesson, read_file};
+use crate::{program, strings};
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.
 const MAX_REPLACEMENT_SEEDS: usize = 100;
@@ -173,7 +173,7 @@ fn load_goal(name: &str) -> Result<(&'static Lab, Lesson), CliError> {
                     input_error(&"this variant has no goal: it is correct or fails without any action")
                 })?
         }
-        None => lesson::load_source(name)?,
+        None => load_lesson(name)?,
     };
     let lesson = Lesson::parse(&text).map_err(|error| input_error(&error))?;
     let lab = lab_of(&lesson.run)?;

@@ -18,7 +18,7 @@ use serde_json::{Value as Json, json};
 
 use crate::arguments::HistoryArgs;
 use crate::error::{CliError, CliOutcome};
-use crate::run;
+use crate::{input, run};
 
 /// The width of the picture, in pixels.
 const PICTURE_WIDTH: f64 = 1104.0;
@@ -91,7 +91,7 @@ fn check_registers(
 }
 
 fn read_file(args: &HistoryArgs, file: &str) -> Result<Contents, CliError> {
-    let text = run::read_file(file)?;
+    let text = input::read_file(file)?;
     let mut reader = Reader::new(&text).with_initial(args.initial.as_deref().unwrap_or_default());
     loop {
         if let Some(contents) = reader.advance().map_err(|error| input_error(args, file, &error))? {

@@ -9,8 +9,7 @@ use faultscope_practice::PracticeLink;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 
 use crate::error::CliError;
-use crate::lesson::load_source;
-use crate::run::read_file;
+use crate::input::{load_lesson, read_file};
 
 /// The attributes of `<fault-scope>` that only a block without steps may set.
 const RUN_ATTRIBUTES: &[&str] =
@@ -187,7 +186,7 @@ fn read_attributes(name: &str, source: &str, fence_line: usize) -> Result<BlockC
     let Some((id, line)) = lesson_id else { return Ok(BlockContent::Run(spec)) };
     let name = format!("{}/{id}", lab.id);
     Ok(BlockContent::Lesson {
-        source: load_source(&name).map_err(|error| error_at(line, error.to_string()))?,
+        source: load_lesson(&name).map_err(|error| error_at(line, error.to_string()))?,
         name,
     })
 }

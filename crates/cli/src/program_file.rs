@@ -9,7 +9,8 @@ use faultscope_labs::catalogue::binary;
 use faultscope_sim::RunSpec;
 
 use crate::error::CliError;
-use crate::{run, strings};
+use crate::input::{decode_utf8, read_bytes};
+use crate::strings;
 
 /// The extensions of files that are never JavaScript. Loading source code as a binary says how to build it.
 const OTHER_EXTENSIONS: [&str; 9] = ["wasm", "go", "rs", "py", "rb", "java", "clj", "c", "cpp"];
@@ -41,8 +42,7 @@ pub(crate) fn set_node(spec: &mut RunSpec, file: &str) -> Result<(), CliError> {
             spec.lab
         )));
     }
-    let bytes =
-        run::read_bytes(file, binary::MAX_BYTES as u64).map_err(|error| file_error(error.to_string()))?;
+    let bytes = read_bytes(file, binary::MAX_BYTES as u64).map_err(|error| file_error(error.to_string()))?;
     if let Some(digest) = code_setting::binary_of(spec) {
         // The run is unchanged, so it keeps its fingerprint.
         let advice =
@@ -52,7 +52,7 @@ pub(crate) fn set_node(spec: &mut RunSpec, file: &str) -> Result<(), CliError> {
             .map_err(|error| file_error(format!("{error} {advice}")));
     }
     let value = match is_javascript(Path::new(file), &bytes) {
-        true => encode_source(&run::decode_utf8(file, bytes)?),
+        true => encode_source(&decode_utf8(file, bytes)?),
         false => load_binary(bytes, Lang::En),
     };
     code_setting::set(spec, value.map_err(file_error)?);
@@ -74,7 +74,7 @@ pub(crate) enum Submitted {
 
 /// Reads a file with a program, or with a link that carries one.
 pub(crate) fn read_submission(path: &Path, lang: Lang) -> Result<Submitted, String> {
-    let bytes = run::read_bytes(path, binary::MAX_BYTES as u64).map_err(|error| error.to_string())?;
+    let bytes = read_bytes(path, binary::MAX_BYTES as u64).map_err(|error| error.to_string())?;
     if !is_javascript(path, &bytes) {
         return load_binary(bytes, lang).map(Submitted::Program);
     }

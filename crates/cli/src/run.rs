@@ -1,8 +1,6 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
-use std::fmt::Display;
-use std::fs;
-use std::io::{self, Read, Write};
+use std::io::Write;
 use std::path::Path;
 
 use faultscope_framework::analysis::check::Trial;
@@ -24,6 +22,7 @@ use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, ScheduledAction};
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
+use crate::input::{read_bytes, read_file};
 use crate::{program_file, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.
@@ -40,8 +39,6 @@ const MAX_STEPS: u64 = 20_000_000;
 const DIAGRAM_SIZE: (u32, u32) = (760, 520);
 /// The default width of a space-time diagram, in pixels.
 const SPACETIME_WIDTH: u32 = 1104;
-/// The maximum size of a list, script or lesson file.
-const MAX_FILE_BYTES: u64 = 256 << 20;
 /// The number of progress bar updates per run.
 const PROGRESS_TICKS: u64 = 200;
 
@@ -357,35 +354,6 @@ pub(crate) fn unknown_lab_error(id: &str) -> CliError {
     } else {
         unknown
     })
-}
-
-/// Reads a UTF-8 file, or stdin for `-`.
-pub(crate) fn read_file(name: &str) -> Result<String, CliError> {
-    let file_error = |reason: &dyn Display| CliError::Input(format!("{name}: {reason}"));
-    let bytes = read_bytes(name, MAX_FILE_BYTES).map_err(|error| file_error(&error))?;
-    if bytes.len() as u64 > MAX_FILE_BYTES {
-        return Err(file_error(&format_args!("the file exceeds the limit of {} MB", MAX_FILE_BYTES >> 20)));
-    }
-    decode_utf8(name, bytes)
-}
-
-/// Converts the contents of the file `name` to text.
-pub(crate) fn decode_utf8(name: &str, bytes: Vec<u8>) -> Result<String, CliError> {
-    String::from_utf8(bytes).map_err(|error| {
-        let line = error.as_bytes()[..error.utf8_error().valid_up_to()].split(|&byte| byte == b'\n').count();
-        CliError::Input(format!("{name}, line {line}: invalid UTF-8; save the file as UTF-8"))
-    })
-}
-
-/// Reads a file or stdin, stopping one byte past the limit so that callers can detect oversized input.
-pub(crate) fn read_bytes(name: impl AsRef<Path>, max_bytes: u64) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    if name.as_ref() == Path::new("-") {
-        io::stdin().take(max_bytes + 1).read_to_end(&mut bytes)?;
-    } else {
-        fs::File::open(name)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
-    }
-    Ok(bytes)
 }
 
 /// Simulates up to `until_us`. Returns the last step number and whether that time was reached.

@@ -39,7 +39,7 @@ pub(crate) fn execute(args: &CheckArgs, lab: &Lab, out: &mut dyn Write) -> Resul
     let (variants, skipped): (Vec<_>, Vec<_>) = correct.partition(has_given);
     if variants.is_empty() {
         // This reports the unknown setting.
-        return check::check_variant(args, out);
+        return check::execute(args, out);
     }
     let (mut reports, mut not_passed) = (Vec::new(), Vec::new());
     for variant in &variants {

@@ -7,9 +7,9 @@ use faultscope_framework::lab::cli_tool::ToolError;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
-use crate::arguments::subcommands;
 use crate::error::{CliError, CliOutcome};
-use crate::run::read_file;
+use crate::input::read_file;
+use crate::invocation::subcommands;
 use crate::suggestions;
 
 /// Runs the tool named by the first argument, passing it the rest.

@@ -11,7 +11,7 @@ use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName, RandomF
 use faultscope_sim::{Action, ScheduledAction};
 
 use crate::highlight::Highlight;
-use crate::view::panes::Pane;
+use crate::panes::Pane;
 use crate::view_mode::ViewMode;
 
 /// The item selected in the diagram, a lane or a list.

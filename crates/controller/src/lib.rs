@@ -18,6 +18,7 @@ pub mod live_region;
 mod motion_clock;
 pub mod notice;
 mod panel_params;
+pub mod panes;
 pub mod practice;
 pub mod progress;
 pub mod reopen;

@@ -12,7 +12,6 @@ pub mod icon;
 pub mod import;
 pub mod lab_link;
 pub mod panels;
-pub mod panes;
 pub mod panic_report;
 pub mod spacetime;
 pub mod theme;

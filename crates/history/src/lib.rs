@@ -26,6 +26,7 @@
 
 mod assumption;
 mod check;
+mod error;
 pub mod isolation;
 mod model;
 mod read;
@@ -34,5 +35,6 @@ pub mod workload;
 
 pub use assumption::Assumption;
 pub use check::{Checker, DEFAULT_BUDGET, Verdict, Violation, check};
+pub use error::{ReadError, ReadErrorKind};
 pub use model::{Call, Event, History, Operation, Outcome, Value};
-pub use read::{Contents, ReadError, ReadErrorKind, Reader, read};
+pub use read::{Contents, Reader, read};

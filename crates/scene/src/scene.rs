@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::check::text_collision_box;
+use crate::collision::text_collision_box;
 use crate::{
     ColorToken, HitTarget, Icon, Identity, Layer, Mark, Point, Rect, Segment, Shape, Style, Text, TextStyle,
 };

@@ -22,7 +22,6 @@
 
 mod action;
 mod action_syntax;
-mod config;
 mod hash;
 pub mod linearizability;
 mod monitor;
@@ -40,13 +39,16 @@ mod type_erasure;
 mod typed_view;
 mod world;
 
+use std::sync::Arc;
+
 pub use action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
-pub use config::{SERVICE_ROLE, SimConfig};
+use faultscope_core::NodeId;
 pub use hash::{KeyedRandom, StableHasher, hash_parts, hash_text, stable_hash};
 pub use monitor::{
-    FnMonitor, HistorySource, Monitor, MonitorStatus, NodeDigestFn, Observation, Property, PropertyKind,
+    FnMonitor, HistorySource, Monitor, MonitorState, MonitorStatus, NodeDigestFn, Observation, Property,
+    PropertyKind,
 };
-pub use names::{Evidence, EvidenceKey, IntoEvidence, MonitorState, PropertyId};
+pub use names::{Evidence, EvidenceKey, IntoEvidence, PropertyId};
 pub use nemesis::Nemesis;
 pub use network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, Latency, LatencyDistribution, LinkConfig, LinkSelector,
@@ -71,3 +73,48 @@ pub use type_erasure::{
 };
 pub use typed_view::{ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};
+
+/// The role of a service: a reliable node that the servers use, but that is not under test.
+///
+/// Services are numbered after the servers but do not count as servers, and no server can join a cluster that has
+/// any. Random faults, faults of a zone, and network-wide loss, duplication and reordering spare them.
+pub const SERVICE_ROLE: u8 = u8::MAX;
+
+/// The initial configuration of a run.
+#[derive(Clone)]
+pub struct SimConfig {
+    /// The seed of all randomness.
+    pub seed: u64,
+    /// The initial nodes: servers, then services, then clients, each sorted by number.
+    pub nodes: Vec<NodeSpec>,
+    /// The servers that every node knows about at boot.
+    pub servers: Arc<[NodeId]>,
+    /// The ids of the client nodes.
+    pub clients: Arc<[NodeId]>,
+    /// The maximum number of servers, including those that join later with role 0.
+    pub max_servers: usize,
+    /// The factory that creates nodes and parses commands.
+    pub factory: Arc<dyn Factory>,
+    /// The default link behaviour.
+    pub network: NetworkConfig,
+    /// The default disk behaviour.
+    pub disk: DiskConfig,
+    /// Whether the notes that wait for a forced write describe that write. If it survives a crash, the crash step
+    /// then emits them. Otherwise they describe what the node does afterwards, and a crash discards them.
+    pub has_durable_notes: bool,
+    /// Whether scheduling is manual after boot, so that every delivery, timer and write completion requires
+    /// an action.
+    pub manual: bool,
+    /// The properties to check.
+    pub properties: Vec<Property>,
+    /// Groups of interchangeable nodes: permuting a group's ids maps any execution to another valid one.
+    pub symmetry: Vec<Vec<NodeId>>,
+}
+
+impl SimConfig {
+    /// Returns whether a node has the [`SERVICE_ROLE`].
+    pub fn is_service(&self, id: NodeId) -> bool {
+        // A client's code is beyond the end of the list.
+        self.nodes.get(usize::from(id.code()) - 1).is_some_and(|node| node.role == SERVICE_ROLE)
+    }
+}

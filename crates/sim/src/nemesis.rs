@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use faultscope_core::NodeId;
 
+use crate::SimConfig;
 use crate::action::{Action, ActionTime, FaultKind, InboxOrder, NodeAction, ScheduledAction, sort_by_time};
-use crate::config::SimConfig;
 use crate::hash::KeyedRandom;
 use crate::network::{Latency, LatencyDistribution, LinkSelector};
 

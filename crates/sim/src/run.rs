@@ -11,8 +11,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use crate::SimConfig;
 use crate::action::{Action, ActionTime, ScheduledAction, sort_by_time};
-use crate::config::SimConfig;
 use crate::monitor::{ChangeFilter, Property};
 use crate::node::EffectList;
 use crate::recorder::Recorder;

@@ -11,8 +11,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::hash::StableHasher;
-use crate::monitor::{Monitor, Observation};
-use crate::names::MonitorState;
+use crate::monitor::{Monitor, MonitorState, Observation, Property, PropertyKind};
+use crate::names::PropertyId;
 use crate::network::InFlightMessage;
 use crate::node::Node;
 use crate::type_erasure::{Payload, SYMMETRY_SUPPORTED};
@@ -227,5 +227,33 @@ impl<S: MonitorState, P: Protocol> Monitor for TypedMonitor<S, P> {
 
     fn symmetry_json(&self) -> Option<Value> {
         Some(self.serializer?(&self.state))
+    }
+}
+
+impl PropertyId {
+    /// Creates an invariant from its monitor's initial state and observation function.
+    pub fn always<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Always, TypedMonitor::boxed(state, observe))
+    }
+
+    /// Creates a liveness property whose obligation exists from the start.
+    pub fn eventually<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Eventually, TypedMonitor::boxed(state, observe))
+    }
+
+    /// Creates a liveness property that has no obligation until a request is made.
+    pub fn eventually_on_request<S: MonitorState, P: Protocol>(
+        self,
+        state: S,
+        observe: ObserveFn<S, P>,
+    ) -> Property {
+        let mut property = self.eventually(state, observe);
+        property.had_obligation = false;
+        property
+    }
+
+    /// Creates a reachability property.
+    pub fn sometimes<S: MonitorState, P: Protocol>(self, state: S, observe: ObserveFn<S, P>) -> Property {
+        Property::new(self, PropertyKind::Sometimes, TypedMonitor::boxed(state, observe))
     }
 }

@@ -16,8 +16,8 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 pub(crate) use search_support::MessageDigest;
 
+use crate::SimConfig;
 use crate::action::Action;
-use crate::config::SimConfig;
 use crate::hash::{KeyedRandom, StableHasher};
 use crate::network::{
     DeliveryOutcome, DroppedMessage, InFlightMessage, InFlightMessages, NetworkConfig, NetworkPartition,

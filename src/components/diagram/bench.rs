@@ -20,7 +20,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{DiagramCanvas, PaintOptions};
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 
 /// The virtual time per frame: about a twentieth of real time.
 const FRAME_US: u64 = 800;

@@ -3,7 +3,6 @@
 
 use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::view::diagram::hotspots::activate;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Hotspot;
@@ -12,7 +11,7 @@ use faultscope_framework::run::session::Session;
 use faultscope_sim::{InFlightMessage, Node};
 use yew::prelude::*;
 
-use crate::components::panels::PanelProps;
+use crate::components::panels::{PanelProps, name_and_id};
 use crate::strings;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
@@ -99,12 +98,6 @@ fn node_items(session: &Session, selection: Selection, lang: Lang) -> (Vec<ListE
         .collect();
     let omitted = nodes.len() - items.len();
     (items, omitted)
-}
-
-/// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
-pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
-    let (name, id) = (session.node_name(node, lang), session.aliases().get(node));
-    if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
 }
 
 /// Describes a node's name, role, status and annotation.

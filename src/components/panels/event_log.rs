@@ -8,11 +8,11 @@ use std::rc::Rc;
 
 use faultscope_controller::highlight::ResolvedHighlight;
 use faultscope_controller::intent::Intent;
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
 };
-use faultscope_controller::view::panes::Pane;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_log_time, format_thousands};

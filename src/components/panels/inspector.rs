@@ -2,9 +2,9 @@
 
 use faultscope_controller::actions::inspected_node;
 use faultscope_controller::intent::{Intent, Overlay, Selection};
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_controller::view::panes::Pane;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::{Lang, status_label};
 use faultscope_framework::lab::units::{format_thousands, format_time};
@@ -16,8 +16,7 @@ use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
 use yew::prelude::*;
 
-use super::{PanelProps, context_actions, value};
-use crate::components::diagram::list::name_and_id;
+use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
 use crate::components::split_panes;
 use crate::strings;

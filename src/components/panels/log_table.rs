@@ -1,7 +1,7 @@
 //! A table of all servers' replicated logs at the cursor, showing missing entries and each commit index.
 
 use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::view::panes::Pane;
+use faultscope_controller::panes::Pane;
 use faultscope_framework::lab::appearance::LogCell;
 use faultscope_framework::render::log_table::{LogRow, LogTable, log_table};
 use yew::prelude::*;

@@ -51,7 +51,9 @@ pub(crate) use fault_sheet::FaultSheet;
 use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::exercise::ExerciseRules;
+use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::run::session::Session;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
 pub(crate) use lesson::{LessonPanel, LessonProps};
@@ -71,6 +73,8 @@ pub(crate) use variants::VariantsSheet;
 pub(crate) use verdicts::{Verdicts, assumption_warning};
 use yew::prelude::*;
 
+use crate::strings;
+
 /// Properties shared by all panels.
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct PanelProps {
@@ -82,4 +86,10 @@ pub(crate) struct PanelProps {
     pub rules: Option<ExerciseRules>,
     /// Receives the user's intents.
     pub on_intent: Callback<Intent>,
+}
+
+/// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
+pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
+    let (name, id) = (session.node_name(node, lang), session.aliases().get(node));
+    if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
 }

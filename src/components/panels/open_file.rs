@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
-use crate::lazy::{ImportFailure, ImportSource, run_loader};
+use crate::components::import::{ImportFailure, ImportSource, read_and_validate};
 use crate::strings;
 
 /// Properties of [`OpenFile`].
@@ -32,7 +32,7 @@ pub(super) fn OpenFile(props: &OpenFileProps) -> Html {
             let (error, on_intent) = (error.clone(), on_intent.clone());
             if let Some(source) = ImportSource::first_file(input.files()) {
                 spawn_local(async move {
-                    match run_loader::read_and_validate(source).await {
+                    match read_and_validate(source).await {
                         Ok(intent) => {
                             error.set(None);
                             on_intent.emit(intent);

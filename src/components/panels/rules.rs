@@ -6,8 +6,8 @@
 use std::cell::Cell;
 
 use faultscope_controller::intent::Intent;
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::icon::Icon;
-use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::lab::Rule;
 use faultscope_framework::lab::i18n::Lang;

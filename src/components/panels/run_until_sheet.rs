@@ -8,9 +8,8 @@ use faultscope_framework::run::session::Breakpoint;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::PanelProps;
 use super::sheet::Sheet;
-use crate::components::diagram::list::name_and_id;
+use super::{PanelProps, name_and_id};
 use crate::components::icons::icon;
 use crate::strings;
 

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent, Overlay};
+use faultscope_controller::panes::Pane;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
-use faultscope_controller::view::panes::Pane;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::PropertyStrings;

@@ -27,8 +27,8 @@ use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlElement,
 use yew::NodeRef;
 
 use crate::components::diagram::Painter;
-use crate::components::timeline::Playhead;
-use crate::pages::lab::listeners;
+use crate::components::playhead::Playhead;
+use crate::state::preferences::{CRAMPED_QUERY, media_matches};
 use crate::strings;
 
 /// The maximum number of steps drawn individually. Larger windows show message density.
@@ -206,7 +206,7 @@ impl SpacetimeCanvas {
     }
 
     pub(crate) fn is_collapsed(&self) -> bool {
-        self.is_collapsed.get().unwrap_or_else(listeners::should_collapse_spacetime)
+        self.is_collapsed.get().unwrap_or_else(|| media_matches(CRAMPED_QUERY))
     }
 
     pub(super) fn set_collapsed(&self, is_collapsed: bool) {

@@ -26,7 +26,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement, WheelEvent};
 use yew::prelude::*;
 
-use crate::components::diagram::test_api;
+use crate::platform::test_api;
 use crate::strings;
 
 /// The zoom exponent per pixel of wheel movement.

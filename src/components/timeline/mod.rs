@@ -4,7 +4,6 @@
 //! it. [`Playhead`] moves the playhead outside Yew.
 
 mod comparison;
-mod playhead;
 
 use std::rc::Rc;
 
@@ -22,10 +21,10 @@ use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::{BranchId, Session};
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
-pub(crate) use playhead::Playhead;
 use web_sys::{Element, PointerEvent};
 use yew::prelude::*;
 
+use crate::components::playhead::Playhead;
 use crate::components::spacetime::{DragHandle, SpacetimeCanvas};
 use crate::strings;
 

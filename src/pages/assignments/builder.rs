@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use faultscope_assignment::{Assignment, Item, ItemKind, Place, TaskList, assignable_items};
+use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
 use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
@@ -97,7 +97,7 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
         ItemKind::Skill(_) => Item { kind: ItemKind::Skill(1), ..item.clone() },
         _ => item.clone(),
     };
-    let shown = draft.items.iter().take(Assignment::MAX_ITEMS).map(one_question).collect();
+    let shown = draft.items.iter().take(MAX_ITEMS).map(one_question).collect();
     let list = use_task_list(Assignment::new(0, "", shown).ok(), lang);
     let (dispatcher, set_error) = (draft.dispatcher(), error.setter());
     let on_edit = Callback::from(move |edit| {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::builder::Builder;
 use super::widgets::{alert, document, filter_map, link, list_items, rules, section, text_form};
 use super::{files, store};
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::platform::route;
 use crate::strings;
 

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::widgets::{HEADING_ID, alert, back_link, document};
 use crate::components::panels::code::set_draft_owner;
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::pages::lab::{LabPage, LabState};
 use crate::strings;
 

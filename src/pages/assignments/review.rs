@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::lab_frame::LabFrame;
 use super::widgets::{alert, back_link, document, link, points, question_page, score, section};
 use crate::components::question::QuestionView;
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::platform::route;
 use crate::strings;
 

@@ -6,7 +6,7 @@ use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPos
 use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::strings;
 
 /// The id of the element that takes the focus after a navigation.

@@ -8,8 +8,9 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::lazy::{ImportFailure, ImportSource};
-use crate::{lazy, strings};
+use crate::components::import::{ImportFailure, ImportSource};
+use crate::pages::lazy_runs;
+use crate::strings;
 
 /// Properties of [`OpenRun`].
 #[derive(Clone, PartialEq, Properties)]
@@ -31,7 +32,7 @@ pub(super) fn OpenRun(props: &OpenRunProps) -> Html {
         Callback::from(move |source: ImportSource| {
             let (error, on_intent) = (error.clone(), on_intent.clone());
             spawn_local(async move {
-                match lazy::read_and_validate(source).await {
+                match lazy_runs::read_and_validate(source).await {
                     Ok(intent) => on_intent.emit(intent),
                     Err(reason) => error.set(Some(reason)),
                 }

@@ -4,15 +4,15 @@ use std::cell::Cell;
 
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::intent::{Intent, Overlay, Tab};
+use faultscope_controller::panes::Pane;
 use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::panes::Pane;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 use yew::prelude::*;
 
-use crate::components::binary_card::BinaryCard;
+use crate::components::binary_card::{BinaryCard, BinaryProps};
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::panels::code::CodePanel;
 use crate::components::panels::{
@@ -24,7 +24,6 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
-use crate::lazy::BinaryProps;
 use crate::platform::host;
 
 /// A lazily loaded view, with its properties.

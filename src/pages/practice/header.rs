@@ -13,7 +13,7 @@ use crate::components::icons::icon;
 use crate::components::panels::Menu;
 use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};
 use crate::components::view_switch::view_switch;
-use crate::lazy::PageProps;
+use crate::page_context::PageProps;
 use crate::platform::{lab_views, route};
 use crate::strings;
 

@@ -12,7 +12,7 @@ use super::gradescope::{self, Test};
 use super::submissions::load_submissions;
 use crate::arguments::{GradeArgs, GradeFormat};
 use crate::error::{CliError, CliOutcome};
-use crate::run::{read_bytes, read_file};
+use crate::input::{read_bytes, read_file};
 use crate::{progress, strings};
 
 /// Grades the files in `folder`. `link` is the assignment's link, or a file that contains it.

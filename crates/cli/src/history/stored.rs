@@ -28,7 +28,7 @@ pub(super) fn execute(
     if let Some(model) = args.consistency_model {
         run.model = model;
     } else if let Some(log) = file_in_directory(args, "jepsen.log").filter(|_| has_model) {
-        run.model = logged_model(&crate::run::read_file(&log)?).unwrap_or(run.model);
+        run.model = logged_model(&crate::input::read_file(&log)?).unwrap_or(run.model);
     }
     let judgment = run.judge().map_err(|error| input_error(args, file, &error))?;
     if matches!(judgment.obstacle, Some(Obstacle::OmittedResult(_)))

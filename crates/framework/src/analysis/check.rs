@@ -7,20 +7,17 @@ use std::sync::Arc;
 use faultscope_core::Outcome;
 use faultscope_sim::{Nemesis, Payload, Property, Run, RunSpec, ScheduledAction, Step, StepKind};
 
-use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::swarm::is_required;
+use crate::analysis::MAX_TRIAL_STEPS;
+use crate::analysis::assumptions::{self, AssumptionViolation, is_excused};
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::coding_task::{OperationCost, schema_for};
 use crate::lab::config_builder::{build_config, nemesis};
+use crate::lab::obligation::waiting_since_us;
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::Settings;
-use crate::lab::settling::waiting_since_us;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
-
-/// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
-pub const MAX_TRIAL_STEPS: u64 = 5_000_000;
 
 /// The maximum length of an undecided trial, as a multiple of its original duration.
 const MAX_EXTENSION_FACTOR: u64 = 5;
@@ -346,6 +343,10 @@ impl RunningTrial {
         });
         played > 0
     }
+}
+
+pub(super) fn is_required(result: &PropertyResult, violated: &[AssumptionViolation]) -> bool {
+    result.is_claimed && !is_excused(violated, result.id)
 }
 
 const fn outcome_index(outcome: Outcome) -> usize {

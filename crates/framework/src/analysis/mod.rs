@@ -20,3 +20,6 @@ pub mod statistics;
 pub mod swarm;
 mod targeted_faults;
 pub mod verdict;
+
+/// The step limit of a trial, so that a variant that sends endlessly cannot stall a check.
+pub const MAX_TRIAL_STEPS: u64 = 5_000_000;

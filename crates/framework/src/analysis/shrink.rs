@@ -11,7 +11,8 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, LinkSelector, PropertyKind, Run, RunSpec, ScheduledAction, sort_by_time};
 
-use crate::analysis::check::{MAX_TRIAL_STEPS, Trial, TrialResult};
+use crate::analysis::MAX_TRIAL_STEPS;
+use crate::analysis::check::{Trial, TrialResult};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict, explain_verdict};
 use crate::lab::config_builder::build_config;
 use crate::lab::i18n::Lang;

@@ -13,8 +13,8 @@ use faultscope_sim::{
     Action, ActionTime, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
 };
 
+use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::satisfies_command_constraints;
-use crate::analysis::check::MAX_TRIAL_STEPS;
 use crate::analysis::random_stream::RandomStream;
 use crate::lab::schema::Settings;
 use crate::lab::{LabFault, Variant};

@@ -23,9 +23,9 @@ use faultscope_sim::{
 };
 
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::obligation::waiting_since_us;
 use crate::lab::request_liveness::{self, StallReason};
 use crate::lab::schema::Settings;
-use crate::lab::settling::waiting_since_us;
 use crate::lab::units::format_seconds;
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;

@@ -15,12 +15,14 @@ pub mod linearizability;
 pub mod metric;
 pub mod model;
 pub mod names;
+pub(crate) mod obligation;
 pub mod on_call_console;
 pub mod open_error;
 pub mod request_liveness;
 pub mod schema;
-pub(crate) mod settling;
+mod settling;
 pub mod text_setting;
+mod type_erasure;
 pub mod units;
 pub mod view;
 

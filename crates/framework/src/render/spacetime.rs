@@ -6,6 +6,7 @@
 //! responses are dashed and a cross marks a loss. A network partition is a red dashed line between lanes.
 
 mod arrows;
+mod canvas;
 mod cone;
 mod density;
 mod draw;
@@ -19,17 +20,16 @@ mod panel;
 
 pub use cone::{CausalCone, cone, describe_cone};
 pub use density::{MessageDensity, density, sampled};
-pub use draw::{LanePlacement, THIN_LANE_HEIGHT, place_lanes, total_height};
 use faultscope_scene::Scene;
-pub use frontier::{CrossingMessage, CutFrontier, CutState, draw_frontier};
-pub use lane_layout::{LaneLayout, LaneRow};
+pub use frontier::{CrossingMessage, CutFrontier, CutState};
+pub use lane_layout::{LaneLayout, LanePlacement, LaneRow, THIN_LANE_HEIGHT, place_lanes, total_height};
 pub use lanes::natural_order;
 pub use model::{
     EventMarker, Intervention, InterventionEffect, Lane, LaneSegment, MarkKind, MessageArrow, MessageOutcome,
     SpacetimeChart, chart,
 };
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
-pub use panel::{PanelContent, PanelOptions, panel};
+pub use panel::{PanelContent, PanelOptions, draw_frontier, panel};
 
 use crate::lab::i18n::Lang;
 use crate::lab::units::format_millis;

@@ -92,6 +92,7 @@
 //! `veil` for `mask`, `dark` for `hide-diagram`, `right` for `correct`, `why` for `explanation` and
 //! `pace cut` for `pace instant`.
 
+mod directive;
 mod draft;
 mod exercise;
 mod goal_parser;
@@ -102,6 +103,7 @@ mod parser;
 mod placeholders;
 mod player;
 mod step_focus;
+mod syntax;
 
 use faultscope_core::NodeId;
 use faultscope_sim::ParseErrorKind;

@@ -4,6 +4,7 @@
 //! the state at the cursor, whereas verdicts cover everything simulated so far.
 
 mod aliases;
+mod alignment;
 mod branch_state;
 mod branches;
 mod node_names;

@@ -1,17 +1,23 @@
 //! The coordinator, which collects votes, decides, and resends COMMIT until every participant acknowledges
 //! it.
 
+pub(super) mod paxos;
+
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{AccountChange, Decision, Message, Reply, Timer, TransactionId, TransferPart, Vote};
+use self::paxos::{AcceptorSlot, ProposerState};
+use super::message::{
+    AccountChange, Decision, Message, Reply, State, Timer, TransactionId, TransferPart, Vote,
+};
 use super::note::{DecisionReason, Note};
-use super::participant::{State, shares_participant_list};
-use super::paxos::{AcceptorSlot, ProposerState};
+use super::participant::shares_participant_list;
+use super::participant::termination::InquiryResponse;
 use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Record, Stable};
-use super::termination::{InquiryResponse, commit_message};
-use super::{BeginRecipient, COORDINATOR, NodeEffects, Rule, Variant, count_u32, participant_ids};
+use super::{
+    BeginRecipient, COORDINATOR, NodeEffects, Rule, Variant, commit_message, count_u32, participant_ids,
+};
 
 /// The state of the coordinator, or of any acceptor in Paxos Commit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

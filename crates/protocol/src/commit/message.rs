@@ -7,8 +7,6 @@ use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
 use strum::IntoStaticStr;
 
-use super::participant::State;
-
 /// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TransactionId {
@@ -48,6 +46,34 @@ pub enum Vote {
     Yes,
     /// The participant has aborted.
     No,
+}
+
+/// The state of a transaction at one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum State {
+    /// Not yet voted; the node may still abort unilaterally.
+    Working,
+    /// Voted YES; uncertain until the decision arrives.
+    Prepared,
+    /// 3PC: all participants are known to have voted YES.
+    PreCommitted,
+    /// Decided COMMIT and applied the changes.
+    Committed,
+    /// Decided ABORT and discarded the changes.
+    Aborted,
+}
+
+impl State {
+    /// Returns whether the node has committed or aborted.
+    pub fn is_decided(self) -> bool {
+        matches!(self, Self::Committed | Self::Aborted)
+    }
+
+    /// Returns whether the node has voted YES but not decided.
+    pub fn is_uncertain(self) -> bool {
+        matches!(self, Self::Prepared | Self::PreCommitted)
+    }
 }
 
 /// A Paxos Commit ballot number.

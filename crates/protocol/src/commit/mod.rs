@@ -60,26 +60,24 @@ mod message;
 mod note;
 mod one_phase;
 mod participant;
-mod paxos;
 mod stable_storage;
-mod termination;
 
 pub use client::{Client, OpenTransfer};
+pub use coordinator::paxos::{AcceptorSlot, ProposerState};
 pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{
-    AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, Timer,
+    AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer,
     TransactionCost, TransactionId, TransferPart, TransferRejectReason, Vote,
 };
 pub use note::{DecisionReason, Note};
-pub use participant::{Participant, ParticipantTransaction, State};
-pub use paxos::{AcceptorSlot, ProposerState};
+pub use participant::termination::{InquiryResponse, Termination};
+pub use participant::{Participant, ParticipantTransaction};
 use serde::Serialize;
 pub use stable_storage::{
     ClientDisk, CoordinatorDisk, CoordinatorRecord, Log, ParticipantDisk, ParticipantRecord, Record, Stable,
     TransactionSet,
 };
-pub use termination::{InquiryResponse, Termination};
 
 /// The [`NodeConfig::role`] of the coordinator, which is always the first server.
 pub const COORDINATOR: u8 = 1;
@@ -305,6 +303,14 @@ pub fn acceptor_ids(node_config: &NodeConfig<Params>) -> impl Iterator<Item = No
 
 fn extra_acceptors_start(node_config: &NodeConfig<Params>) -> usize {
     node_config.servers.len().saturating_sub(2 * usize::from(node_config.params.faults))
+}
+
+/// Builds the variant's COMMIT message.
+fn commit_message(transaction: TransactionId, fx: &NodeEffects<'_>) -> Message {
+    match fx.params().variant {
+        Variant::ThreePhase => Message::DoCommit { transaction },
+        _ => Message::Commit { transaction },
+    }
 }
 
 /// Counts `items` as a platform-independent integer, saturating on overflow.

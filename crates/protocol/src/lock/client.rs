@@ -7,15 +7,17 @@
 //! expired or while its session is in doubt. It does not check before *writing*: a pause could equally fall
 //! between the check and the write, so only the resource can detect a stale holder (Kleppmann).
 
+pub(super) mod session;
+
 use std::collections::VecDeque;
 
 use faultscope_core::collections::VecSet;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
+use self::session::LockSession;
 use super::message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
 use super::note::Note;
-use super::session::LockSession;
 use super::{Lock, NodeEffects, Rule, Variant};
 use crate::coordination;
 

@@ -6,7 +6,6 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::store::LockKey;
 use crate::coordination;
 
 /// The ID of one attempt to acquire the lock. It is a readable substitute for the random value used with
@@ -34,6 +33,17 @@ impl fmt::Display for LockAttemptId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}.{}", self.client, self.op, self.attempt)
     }
+}
+
+/// The lock key and its metadata.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct LockKey {
+    /// The key's value, which identifies the holder.
+    pub owner: LockAttemptId,
+    /// The grant's fencing token, in variants that issue them.
+    pub token: Option<u64>,
+    /// Expiry time on the wall clock of the store that set the key.
+    pub expires_us: Option<u64>,
 }
 
 /// The store command that a response refers to.

@@ -19,22 +19,19 @@ mod local_mutex;
 mod message;
 mod note;
 mod resource;
-mod session;
-mod stable_storage;
 mod store;
 
 use std::sync::Arc;
 
+pub use client::session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
 pub use client::{Client, PendingIncrement, Phase};
 use faultscope_core::{Effects, Input, NodeId, Protocol, concat_rule_ids, params, rules};
 pub use local_mutex::LocalMutex;
-pub use message::{Command, LockAttemptId, Message, Reply, StoreCommand, Timer};
+pub use message::{Command, LockAttemptId, LockKey, Message, Reply, StoreCommand, Timer};
 pub use note::Note;
 pub use resource::Resource;
 use serde::Serialize;
-pub use session::{HOLDER_PATH, LOCK_ROOT, LockSession, RecipeStep};
-pub use stable_storage::Stable;
-pub use store::{LockKey, Store};
+pub use store::Store;
 
 use crate::coordination::{self, Coordination, Server};
 
@@ -210,6 +207,37 @@ impl Params {
 fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
     let numbers = offset.saturating_add(1)..=offset.saturating_add(count);
     numbers.filter_map(NodeId::from_code).filter(|id| !id.is_client())
+}
+
+/// The state that survives a crash, by role. Mutexes persist nothing, and clients at most their incarnation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Stable {
+    /// A new or wiped disk.
+    #[default]
+    Blank,
+    /// The durable state of the resource that the lock protects.
+    Resource(Resource),
+    /// A store's last persisted lock key, token counter and replication state.
+    Store(Store),
+    /// The durable state of a coordination server, or a client's boot count.
+    Service(coordination::Stable),
+}
+
+impl Stable {
+    // Nodes never change role. Should a disk belong to another role anyway, treat it as blank.
+
+    fn into_resource(self) -> Resource {
+        if let Self::Resource(resource) = self { resource } else { Resource::default() }
+    }
+
+    fn into_store(self) -> Option<Store> {
+        if let Self::Store(store) = self { Some(store) } else { None }
+    }
+
+    fn into_service(self) -> coordination::Stable {
+        if let Self::Service(service) = self { service } else { coordination::Stable::default() }
+    }
 }
 
 /// The state machine of one node, by role.

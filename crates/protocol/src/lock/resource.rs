@@ -6,8 +6,7 @@ use serde::Serialize;
 
 use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
-use super::stable_storage::Stable;
-use super::{Lock, NodeEffects, Rule};
+use super::{Lock, NodeEffects, Rule, Stable};
 
 /// The resource's state, all of which is persistent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -4,10 +4,10 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::controller::Partition;
 use super::log::{Log, Record, RecordKind};
 use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
+use super::topic::Partition;
 use super::{Acks, NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The maximum number of records in a fetch response to a follower.

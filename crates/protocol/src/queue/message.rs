@@ -6,9 +6,8 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::controller::Partition;
 use super::log::{Record, RecordId};
-use super::topic::TopicPartition;
+use super::topic::{Partition, TopicPartition};
 
 /// The last known leader and leader epoch of each partition.
 pub type Leaders = Vec<(Option<NodeId>, u32)>;

@@ -20,27 +20,25 @@
 mod broker;
 mod consumer;
 mod controller;
-mod group;
 mod log;
 mod message;
 mod note;
 mod producer;
 mod topic;
-mod transaction;
 pub mod work_queue;
 
 pub use broker::{Broker, Follower, MAX_POLL_RECORDS, ProducerState, Replica};
 pub use consumer::{AppState, Batch, Consumer, Phase};
-pub use controller::{Controller, Partition, Registration};
+pub use controller::group::{Group, Member};
+pub use controller::transaction::{Transaction, TransactionState};
+pub use controller::{Controller, Registration};
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
-pub use group::{Group, Member};
 pub use log::{Log, Record, RecordId, RecordKind};
 pub use message::{Command, CorrelationId, Leaders, Message, ProduceResult, Reply, Timer};
 pub use note::{ElectionReason, Note};
 pub use producer::{PendingRecord, PendingSend, Producer, SendPhase};
 use serde::Serialize;
-pub use topic::{TOPICS, TopicPartition};
-pub use transaction::{Transaction, TransactionState};
+pub use topic::{Partition, TOPICS, TopicPartition};
 
 /// The role of the controller in [`faultscope_core::NodeConfig::role`]: the first server.
 pub const CONTROLLER: u8 = 1;

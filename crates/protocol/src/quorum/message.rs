@@ -4,7 +4,7 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::replica::Subtree;
+use super::subtree::Subtree;
 use super::version::Records;
 
 /// A quorum message. `op` is the client's operation ID, and `records` holds the sender's versions of `key`.

@@ -12,6 +12,7 @@ mod client;
 mod message;
 mod note;
 mod replica;
+mod subtree;
 mod version;
 
 pub use client::{Client, Operation, PastRead, Phase};
@@ -19,8 +20,9 @@ use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-pub use replica::{Replica, Subtree};
+pub use replica::Replica;
 use serde::Serialize;
+pub use subtree::Subtree;
 pub use version::{Expiry, Record, Records, Version, Writer, dominates, items, merge};
 
 /// The maximum number of keys, and the number of leaves in a replica's Merkle tree. Keys are numbered from 1.

@@ -4,7 +4,7 @@ use faultscope_core::{CitedRules, NodeId, cite};
 use serde::Serialize;
 
 use super::Rule;
-use super::replica::Subtree;
+use super::subtree::Subtree;
 
 /// A protocol event reported by a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::log::LogOperation;
-use super::message::{Command, Message, Reply, Timer, Value};
+use super::log::{LogOperation, Value};
+use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
 use super::{NodeEffects, Raft, Rule, Stable};
 

@@ -4,9 +4,7 @@ use faultscope_core::{NodeId, Outcome};
 use serde::Serialize;
 use strum::IntoStaticStr;
 
-use super::log::{Entry, LogOperation};
-use super::membership_config::MemberSet;
-use super::snapshot::Snapshot;
+use super::log::{Entry, LogOperation, Snapshot, Value};
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
@@ -166,18 +164,6 @@ impl faultscope_core::Message for Message {
                 | Self::InstallSnapshotReply { .. }
         )
     }
-}
-
-/// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Value {
-    /// A write was applied.
-    Written,
-    /// The value read, or `None` if the key was never written.
-    Read(Option<u32>),
-    /// The cluster's members after a membership change.
-    Members(MemberSet),
 }
 
 /// A Raft timer.

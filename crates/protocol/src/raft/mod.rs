@@ -14,31 +14,25 @@
 //!
 //! A cluster has at most 16 servers, `n1` to `n16`.
 
-mod check_quorum;
 mod client;
 mod log;
-mod membership;
 mod membership_config;
 mod message;
 mod note;
-mod prevote;
-mod reads;
 mod server;
-mod snapshot;
 
 use std::sync::Arc;
 
 pub use client::{Client, PendingRequest};
 use faultscope_core::{Effects, Input, Protocol, params, rules};
-pub use log::{Entry, Log, LogOperation, key_name};
-pub use membership::MembershipChange;
+pub use log::{Entry, Log, LogOperation, Snapshot, Value, key_name};
 pub use membership_config::{MemberSet, MembershipConfig};
-pub use message::{Command, Message, Reply, Timer, Value};
+pub use message::{Command, Message, Reply, Timer};
 pub use note::{Note, VoteDenialReason};
-pub use reads::{PendingRead, ReadState, lease_us};
 use serde::Serialize;
+pub use server::membership::MembershipChange;
+pub use server::reads::{PendingRead, ReadState, lease_us};
 pub use server::{Role, Server};
-pub use snapshot::Snapshot;
 
 rules! {
     /// The rules of Raft, numbered as in Figure 2 of the extended paper, followed by the dissertation's

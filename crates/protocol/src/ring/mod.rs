@@ -49,7 +49,6 @@
 //! Keys are numeric IDs, and are hashed by their [`key_name`].
 
 mod client;
-mod coordinator;
 mod message;
 mod names;
 pub mod placement;
@@ -60,12 +59,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub use client::{Client, Operation};
-pub use coordinator::ViewCoordinator;
 use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 pub use names::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
 use placement::{Algorithm, Placement, PlacementScheme, Proxy};
 use serde::Serialize;
+pub use store::coordinator::ViewCoordinator;
 pub use store::{Items, OutgoingTransfer, Store};
 pub use view::{
     ChangeKind, InitialViewCache, KeyTransfer, Membership, MembershipChange, Phase, SlotTable, View,

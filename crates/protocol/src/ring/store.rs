@@ -1,12 +1,14 @@
 //! The storage node, which holds keys, coordinates writes and migrates keys when membership changes.
 
+pub(super) mod coordinator;
+
 use std::sync::Arc;
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet, sort_by_key};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId};
 use serde::Serialize;
 
-use super::coordinator::ViewCoordinator;
+use self::coordinator::ViewCoordinator;
 use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 use super::view::{ChangeKind, Phase, View};
 use super::{Params, Ring, Rule, Stable, StableClient, StableStore, coordinator_id};

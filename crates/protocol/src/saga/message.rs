@@ -57,6 +57,18 @@ impl StepAction {
     }
 }
 
+/// The state of an order's step at one service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum State {
+    /// The resources are reserved.
+    Held,
+    /// The step has been applied.
+    Done,
+    /// The step was rejected or undone and will not be applied again.
+    Undone,
+}
+
 /// A service's response to an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]

@@ -21,11 +21,11 @@ use std::fmt;
 
 pub use client::Client;
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
-pub use message::{Command, Message, Reply, StepAction, StepResult, Timer};
+pub use message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 pub use note::Note;
 pub use order_service::{OrderService, Progress};
 use serde::{Serialize, Serializer};
-pub use service::{AccountEntry, OutboxEvent, Service, State};
+pub use service::{AccountEntry, OutboxEvent, Service};
 
 /// The role of the order service in [`faultscope_core::NodeConfig::role`].
 pub const ORDERS: u8 = 1;

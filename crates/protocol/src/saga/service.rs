@@ -4,24 +4,12 @@ use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
 use serde::Serialize;
 
-use super::message::{Command, Message, Reply, StepAction, StepResult, Timer};
+use super::message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 use super::note::Note;
 use super::{CoordinationStyle, NodeEffects, ORDER_SERVICE, Order, PAYMENT, Rule, Saga};
 
 /// Number of recent account entries kept for display.
 const ENTRIES_MAX: usize = 8;
-
-/// The state of an order's step at one service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum State {
-    /// The resources are reserved.
-    Held,
-    /// The step has been applied.
-    Done,
-    /// The step was rejected or undone and will not be applied again.
-    Undone,
-}
 
 /// One debit or credit on a service's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

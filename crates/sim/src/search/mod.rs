@@ -45,8 +45,8 @@ pub use symmetry::{Symmetry, SymmetryOffReason};
 pub use symmetry_check::{SymmetryCounts, count_symmetry_classes};
 use visited::VisitedSet;
 
+use crate::SimConfig;
 use crate::action::{Action, ScheduledAction};
-use crate::config::SimConfig;
 use crate::monitor::PropertyKind;
 use crate::names::Evidence;
 use crate::run::Run;

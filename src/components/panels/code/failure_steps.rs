@@ -11,8 +11,9 @@ use yew::prelude::*;
 
 use super::current_step;
 use crate::components::history_dialog::HistoryProps;
+use crate::components::lazy_history;
 use crate::components::panels::PanelProps;
-use crate::{lazy, strings};
+use crate::strings;
 
 /// Renders the steps, followed by a button that opens the failing run or, once it is open, by any history that it checks.
 pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> Html {
@@ -75,10 +76,10 @@ fn FailureHistory(FailureHistoryProps { panel, property, run }: &FailureHistoryP
     let is_loaded = use_state(|| None);
     let set_loaded = is_loaded.setter();
     use_effect_with((), |()| {
-        spawn_local(async move { set_loaded.set(Some(lazy::load_history().await.is_ok())) });
+        spawn_local(async move { set_loaded.set(Some(lazy_history::load_history().await.is_ok())) });
     });
     let (lang, on_intent) = (panel.lang, panel.on_intent.clone());
-    let picture = lazy::history_renderer()
+    let picture = lazy_history::history_renderer()
         .map(|render| render(HistoryProps { input: (*input).clone(), lang, is_inline: true, on_intent }));
     let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::History(Some((*input).clone())));
     html! {

@@ -17,8 +17,9 @@ use faultscope_sim::{
 };
 
 use self::settings::MAX_COUNT;
+use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{AssumptionViolation, drop_crashes_during_recovery, is_excused};
-use crate::analysis::check::{FaultPlan, MAX_TRIAL_STEPS, RunningTrial, Trial, TrialResult};
+use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult, is_required};
 use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
@@ -88,10 +89,6 @@ impl SwarmResult {
     pub fn required(&self) -> impl Iterator<Item = &PropertyResult> {
         self.result.properties.iter().filter(|result| is_required(result, &self.violated))
     }
-}
-
-pub(super) fn is_required(result: &PropertyResult, violated: &[AssumptionViolation]) -> bool {
-    result.is_claimed && !is_excused(violated, result.id)
 }
 
 impl Trial {

@@ -7,11 +7,10 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Scene, Style};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Style};
 use faultscope_sim::{Payload, StepKind};
 
-use super::draw::{Canvas, LanePlacement};
-use super::panel::PanelOptions;
+use super::canvas::Canvas;
 use crate::lab::ConservedQuantity;
 use crate::lab::i18n::Lang;
 use crate::run::session::Session;
@@ -122,19 +121,6 @@ impl CutFrontier {
         cut_state.totals = (!quantities.is_empty()).then(|| sum(&quantities));
         cut_state
     }
-
-    /// Returns the lane whose handle is within `tolerance` pixels of `at`.
-    pub fn handle_at<'a>(
-        &self,
-        options: &'a PanelOptions<'_>,
-        at: Point,
-        tolerance: f64,
-    ) -> Option<&'a LanePlacement> {
-        options.row_at(at.y).filter(|placement| {
-            let node = placement.row.nodes.first();
-            node.is_some_and(|&node| (options.x(self.time_at(node)) - at.x).abs() <= tolerance)
-        })
-    }
 }
 
 /// Sums the held and in-flight amounts. An orphan transfer counts as zero in flight rather than a negative
@@ -179,29 +165,6 @@ impl CutState {
     }
 }
 
-/// Draws a frontier over a panel, with a handle on each lane, and highlights orphan messages.
-pub fn draw_frontier(
-    scene: Scene,
-    session: &Session,
-    options: &PanelOptions<'_>,
-    frontier: &CutFrontier,
-    cut_state: &CutState,
-) -> Scene {
-    let mut canvas = Canvas {
-        scene,
-        window: options.window,
-        until_us: options.window.until_us,
-        lab: session.lab(),
-        rows: options.rows,
-        partitions: &[],
-        left: 0.0,
-        right: options.width,
-        top: options.top(),
-    };
-    draw(&mut canvas, frontier, cut_state);
-    canvas.scene
-}
-
 pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &CutState) {
     let color = if cut_state.is_consistent() { ColorToken::Ok } else { ColorToken::Danger };
     let area = canvas.area();
@@ -239,7 +202,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, frontier: &CutFrontier, cut_state: &
 
 #[cfg(test)]
 mod tests {
-    use super::super::{LaneLayout, TimeWindow, natural_order, place_lanes};
+    use faultscope_scene::Scene;
+
+    use super::super::{LaneLayout, PanelOptions, TimeWindow, draw_frontier, natural_order, place_lanes};
     use super::*;
     use crate::examples::open;
 

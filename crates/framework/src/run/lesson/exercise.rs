@@ -5,11 +5,11 @@
 use faultscope_core::NodeId;
 use faultscope_sim::{Action, InFlightMessage, Node, Run, ScheduledAction, SimState, Status, World};
 
+use super::directive::{Directive, DirectiveKind, parse_predicate};
 use super::goal_parser::targets;
 use super::is_free_action;
 use super::miss::{MOVED, Miss, Situation};
-use super::model::{Directive, DirectiveKind, Goal, Offer};
-use super::parser::parse_predicate;
+use super::model::{Goal, Offer};
 use super::placeholders::{self, Placeholder};
 use super::player::{Player, execute_directive};
 use crate::lab::i18n::{Lang, LocalizedString, describe_action};

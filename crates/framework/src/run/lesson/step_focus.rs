@@ -2,8 +2,8 @@
 
 use faultscope_core::NodeId;
 
-use super::model::{DirectiveKind, LessonStep};
-use super::parser::resolve_node;
+use super::directive::{DirectiveKind, resolve_node};
+use super::model::LessonStep;
 use super::{LessonError, LessonErrorKind};
 use crate::run::focus::{Focus, spells_type};
 use crate::run::session::Session;

@@ -8,7 +8,7 @@ use faultscope_scene::{Anchor, ColorToken, Rect};
 use faultscope_sim::Status;
 
 use super::appearance::{is_non_member, terms};
-use super::tally::Subject;
+use super::history::Subject;
 use super::{FrameInputs, NOTE_HEIGHT, TITLE_HEIGHT, draw_title, leader, place, title_width};
 use crate::raft::{Node, strings};
 

@@ -26,9 +26,9 @@ use serde_json::{Map, json};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};
-use self::history::{LatestCommand, RaftHistory};
+use self::history::{LatestCommand, RaftHistory, Subject};
 use self::log::{LogLayout, log_of};
-use self::tally::{Subject, Tally};
+use self::tally::Tally;
 use super::model::RaftModel;
 use super::strings::{self, command, format_op_short, property, timer_name};
 use super::{Node, World, query};

@@ -6,10 +6,12 @@ use faultscope_protocol::detector::monitor::{MonitoringNode, SERVICE_COUNT, Samp
 use faultscope_sim::History;
 
 use super::appearance::MONITOR_ID;
-use super::table::MAX_SCRAPES;
 use crate::detector::monitor::strings::timer_name;
 use crate::detector::monitor::{Node, Step, World};
 use crate::detector::view::history::push_bounded;
+
+/// The number of scrape rounds shown.
+pub(super) const MAX_SCRAPES: usize = 12;
 
 /// The outcome of the recent scrape rounds for each service, oldest first.
 #[derive(Clone, Default)]

@@ -10,11 +10,9 @@ use faultscope_protocol::detector::monitor::{
 use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::appearance::name;
-use super::history::ScrapeHistory;
+use super::history::{MAX_SCRAPES, ScrapeHistory};
 use crate::detector::monitor::strings::{self, alert_title};
 
-/// The number of scrape rounds shown.
-pub(super) const MAX_SCRAPES: usize = 12;
 /// The number of traces that the shop reports.
 const MAX_TRACES: usize = 6;
 

@@ -8,10 +8,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use serde::Serialize;
 
-use super::log::{Record, RecordId, RecordKind};
-use super::message::{CorrelationId, Message, Timer};
-use super::note::Note;
-use super::{Controller, NodeEffects, Rule, TopicPartition};
+use super::Controller;
+use crate::queue::log::{Record, RecordId, RecordKind};
+use crate::queue::message::{CorrelationId, Message, Timer};
+use crate::queue::note::Note;
+use crate::queue::{NodeEffects, Rule, TopicPartition};
 
 /// The state of a producer's transaction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -7,29 +7,12 @@
 use std::sync::Arc;
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use serde::Serialize;
 
-use super::membership_config::MembershipConfig;
-use super::message::{Message, Reply, Value};
-use super::note::Note;
-use super::server::Server;
-use super::{Log, LogOperation, NodeEffects, Rule};
-
-/// The state that results from applying a log prefix.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Snapshot {
-    /// The index of the last entry that the snapshot covers.
-    pub last_included_index: u64,
-    /// The term of the entry at `last_included_index`.
-    pub last_included_term: u64,
-    /// The key-value state machine.
-    pub values: VecMap<u8, u32>,
-    /// The serial number and result of each client's latest applied command.
-    pub sessions: VecMap<NodeId, (u64, Value)>,
-    /// The configuration as of `last_included_index`.
-    pub config: MembershipConfig,
-}
+use super::Server;
+use crate::raft::log::{Snapshot, Value};
+use crate::raft::message::{Message, Reply};
+use crate::raft::note::Note;
+use crate::raft::{Log, LogOperation, NodeEffects, Rule};
 
 impl Server {
     /// Takes a snapshot if enough entries have been applied since the last one. Runs before the next input,

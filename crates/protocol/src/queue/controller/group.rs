@@ -7,9 +7,10 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
-use super::message::{CorrelationId, Message, Timer};
-use super::note::Note;
-use super::{CommitMode, Controller, NodeEffects, Params, Rule, TopicPartition};
+use super::Controller;
+use crate::queue::message::{CorrelationId, Message, Timer};
+use crate::queue::note::Note;
+use crate::queue::{CommitMode, NodeEffects, Params, Rule, TopicPartition};
 
 /// A member of the group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

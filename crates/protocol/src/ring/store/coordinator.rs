@@ -7,10 +7,10 @@ use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Effects, NodeId};
 use serde::Serialize;
 
-use super::message::{Message, Note, RejectReason, Reply, Timer};
-use super::store::Store;
-use super::view::{ChangeKind, Membership, MembershipChange, Phase, View};
-use super::{Ring, Rule, coordinator_id};
+use super::Store;
+use crate::ring::message::{Message, Note, RejectReason, Reply, Timer};
+use crate::ring::view::{ChangeKind, Membership, MembershipChange, Phase, View};
+use crate::ring::{Ring, Rule, coordinator_id};
 
 type NodeEffects<'a> = Effects<'a, Ring>;
 

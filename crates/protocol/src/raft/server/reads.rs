@@ -9,10 +9,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
-use super::message::{Message, Reply, Value};
-use super::note::Note;
-use super::server::{Role, Server};
-use super::{NodeEffects, ReadMode, Rule};
+use super::{Role, Server};
+use crate::raft::log::Value;
+use crate::raft::message::{Message, Reply};
+use crate::raft::note::Note;
+use crate::raft::{NodeEffects, ReadMode, Rule};
 
 /// A read that the leader cannot serve yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -12,11 +12,11 @@
 use faultscope_core::Input;
 use serde::Serialize;
 
-use super::client::{Client, Phase};
-use super::message::{LockAttemptId, Reply, Timer};
-use super::note::Note;
-use super::{NodeEffects, Rule, Variant, with_service};
+use super::{Client, Phase};
 use crate::coordination::{self, ClientOperation, Coordination, Event, OpResult, Precondition, Stable};
+use crate::lock::message::{LockAttemptId, Reply, Timer};
+use crate::lock::note::Note;
+use crate::lock::{NodeEffects, Rule, Variant, with_service};
 
 /// Path of the parent of all lock znodes.
 pub const LOCK_ROOT: &str = "/lock";

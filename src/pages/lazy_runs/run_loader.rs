@@ -2,28 +2,27 @@
 
 use std::rc::Rc;
 
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
+use faultscope_controller::intent::Intent;
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::url::HistoryEntry;
-use faultscope_controller::view::import::{is_binary, is_history, missing_binary, validate_spec};
+use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson, link};
 use faultscope_labs::catalogue;
-use faultscope_sim::MAX_SPEC_BYTES;
 use gloo::timers::future::TimeoutFuture;
-use js_sys::Uint8Array;
-use wasm_bindgen_futures::JsFuture;
 use yew::prelude::*;
 
-use crate::components::error_card::{InvalidRun, LoadFailure, invalid_run_card};
-use crate::lazy::{
-    BinaryProps, ImportFailure, ImportSource, LoadedRun, LocalBoxFuture, PageContext, RunError, RunLoader,
-    SharedRun, SharedRunError,
+use crate::components::binary_card::BinaryProps;
+use crate::components::error_card::InvalidRun;
+use crate::components::import::{
+    ImportFailure, ImportSource, SharedRunError, import_error, read, read_and_validate,
 };
+use crate::page_context::{LoadedRun, PageContext, SharedRun};
 use crate::pages::lab::LabPage;
 use crate::pages::lab::lazy_panels::{LazyPanel, LazyView};
+use crate::pages::lazy_runs::{LocalBoxFuture, RunLoader};
 use crate::platform::route;
 use crate::platform::route::UrlWriter;
 use crate::strings;
@@ -94,21 +93,6 @@ impl RunLoader for Loader {
     }
 }
 
-/// Wraps an import error that has no source text to display.
-fn import_error(error: ImportError) -> SharedRunError {
-    Rc::new(InvalidRun { text: String::new(), error })
-}
-
-impl RunError for InvalidRun {
-    fn message(&self, lang: Lang) -> String {
-        self.error.message(lang)
-    }
-
-    fn card(&self, lang: Lang, dismiss: Callback<()>) -> Html {
-        invalid_run_card(self, lang, &dismiss)
-    }
-}
-
 impl From<SessionHandle> for SharedRun {
     fn from(handle: SessionHandle) -> Self {
         Self(Rc::new(handle))
@@ -151,45 +135,4 @@ impl LoadedRun for SessionHandle {
     fn flush_url(&self, url_writer: &UrlWriter) {
         url_writer.flush(&HistoryEntry::new(&self.read()));
     }
-}
-
-/// Returns the intent that opens the run, history or compiled program in a file or pasted text. A lesson file
-/// becomes a link that carries it.
-///
-/// # Errors
-/// Returns an [`ImportError`] if the input contains none of these.
-async fn read(source: ImportSource) -> Result<Intent, ImportError> {
-    let file = match source {
-        ImportSource::Text(text) => return import::spec_from_text(&text).map(Intent::Open),
-        ImportSource::File(file) => file,
-    };
-    let start = file.slice_with_i32_and_i32(0, MAX_SPEC_BYTES as i32).map_err(|_| ImportError::NotText)?;
-    let buffer = JsFuture::from(start.array_buffer()).await.map_err(|_| ImportError::NotText)?;
-    let bytes = Uint8Array::new(&buffer).to_vec();
-    if is_binary(&file.name(), &bytes) {
-        return Ok(Intent::OpenBinary(ErasedValue(Rc::new(file))));
-    }
-    let lesson = std::str::from_utf8(&bytes).ok().filter(|text| lesson::is_lesson(text));
-    if lesson.is_none() && is_history(&file.name(), &bytes) {
-        return Ok(Intent::History(Some(HistoryInput::File(ErasedValue(Rc::new(file))))));
-    }
-    import::check_size(file.size() as u64)?;
-    lesson.map_or_else(|| import::spec_from_bytes(&bytes), import::link_for_lesson).map(Intent::Open)
-}
-
-/// Reads the input like [`read`]. For a run, also loads its lab and checks that it opens.
-///
-/// # Errors
-/// Returns [`ImportFailure`] if any of these steps fails.
-pub(crate) async fn read_and_validate(source: ImportSource) -> Result<Intent, ImportFailure> {
-    let text = match read(source).await.map_err(import_failure)? {
-        Intent::Open(text) => text,
-        intent => return Ok(intent),
-    };
-    catalogue::load_lab_for(&text).await.map_err(|_| ImportFailure::LoadFailed(LoadFailure::last()))?;
-    validate_spec(text).map(Intent::Open).map_err(import_failure)
-}
-
-fn import_failure(error: ImportError) -> ImportFailure {
-    ImportFailure::Invalid(import_error(error))
 }

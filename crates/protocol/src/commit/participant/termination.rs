@@ -21,13 +21,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
-use super::message::{Decision, Message, NoVoteReason, Timer, TransactionId};
-use super::note::{DecisionReason, Note};
-use super::participant::{
-    Participant, ParticipantTransaction, State, acknowledge, decision_timeout_us, note_decision,
-};
-use super::stable_storage::ParticipantRecord;
-use super::{NodeEffects, Rule, Variant, coordinator_id, count_u32};
+use super::{Participant, ParticipantTransaction, acknowledge, decision_timeout_us, note_decision};
+use crate::commit::message::{Decision, Message, NoVoteReason, State, Timer, TransactionId};
+use crate::commit::note::{DecisionReason, Note};
+use crate::commit::stable_storage::ParticipantRecord;
+use crate::commit::{NodeEffects, Rule, Variant, commit_message, coordinator_id, count_u32};
 
 /// An undecided node's response to an inquiry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -245,13 +243,5 @@ impl ParticipantTransaction {
     fn block(&mut self, transaction: TransactionId, fx: &mut NodeEffects<'_>) {
         self.blocked = true;
         fx.note(Note::Blocked { transaction, asked: self.inquiries });
-    }
-}
-
-/// Builds the variant's COMMIT message.
-pub(super) fn commit_message(transaction: TransactionId, fx: &NodeEffects<'_>) -> Message {
-    match fx.params().variant {
-        Variant::ThreePhase => Message::DoCommit { transaction },
-        _ => Message::Commit { transaction },
     }
 }

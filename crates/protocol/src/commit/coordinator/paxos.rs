@@ -18,11 +18,11 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
 use serde::Serialize;
 
-use super::coordinator::{Coordinator, CoordinatorTransaction, Phase};
-use super::message::{AcceptedVotes, Ballot, Decision, Message, Timer, TransactionId, Vote};
-use super::note::{DecisionReason, Note};
-use super::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
-use super::{NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
+use super::{Coordinator, CoordinatorTransaction, Phase};
+use crate::commit::message::{AcceptedVotes, Ballot, Decision, Message, Timer, TransactionId, Vote};
+use crate::commit::note::{DecisionReason, Note};
+use crate::commit::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
+use crate::commit::{NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
 
 /// An acceptor's state for one transaction. A single promise covers all of its instances.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -5,10 +5,10 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 
-use super::NodeEffects;
-use super::message::{Message, Timer};
-use super::note::{Note, VoteDenialReason};
-use super::server::{Role, Server};
+use super::{Role, Server};
+use crate::raft::NodeEffects;
+use crate::raft::message::{Message, Timer};
+use crate::raft::note::{Note, VoteDenialReason};
 
 impl Server {
     /// Requests pre-votes for the next term, without changing the current term or vote.

@@ -12,12 +12,12 @@
 use faultscope_core::NodeId;
 use serde::Serialize;
 
-use super::log::LogOperation;
-use super::membership_config::{MemberSet, MembershipConfig};
-use super::message::{Message, Reply, Timer, Value};
-use super::note::Note;
-use super::server::{Role, Server};
-use super::{MembershipMode, NodeEffects, Rule};
+use super::{Role, Server};
+use crate::raft::log::{LogOperation, Value};
+use crate::raft::membership_config::{MemberSet, MembershipConfig};
+use crate::raft::message::{Message, Reply, Timer};
+use crate::raft::note::Note;
+use crate::raft::{MembershipMode, NodeEffects, Rule};
 
 /// A requested membership change that the leader has not appended yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

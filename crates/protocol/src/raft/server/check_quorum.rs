@@ -6,10 +6,10 @@
 
 use faultscope_core::NodeId;
 
-use super::NodeEffects;
-use super::message::Timer;
-use super::note::Note;
-use super::server::Server;
+use super::Server;
+use crate::raft::NodeEffects;
+use crate::raft::message::Timer;
+use crate::raft::note::Note;
 
 impl Server {
     /// Starts a new check period, after an election win or responses from a majority.
