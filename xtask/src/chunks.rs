@@ -7,7 +7,6 @@
 //! A lab's file has its own copy of the code that it shares with other labs, so a link to one lab downloads nothing for
 //! the others.
 
-mod import_names;
 mod packing;
 mod sections;
 
@@ -123,7 +122,6 @@ pub(crate) fn bundle(splitter: &Path, fragments: &[Fragment], folder: &Path, sit
     let loader =
         format!("{MANIFEST_PREFIX}{} }};\n{}{loader}", entries.join(",\n"), packing::decoder_constants());
     install_loader(site, LOADER_MODULE, &loader)?;
-    import_names::replace_hashes(site)?;
     pack_main_module(site)
 }
 
