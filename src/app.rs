@@ -22,6 +22,7 @@ use crate::lazy::LazyPage;
 use crate::page_context::{PageContext, PageProps, SharedRun};
 use crate::pages::home::HomeProps;
 use crate::pages::lazy_runs;
+use crate::platform::events::dropped_files;
 use crate::platform::route::UrlWriter;
 use crate::platform::{embed, host, panic_screen, route};
 use crate::state::preferences;
@@ -420,8 +421,7 @@ fn file_drop_listeners(window: &web_sys::Window, on_import: Callback<ImportSourc
             return;
         }
         event.prevent_default();
-        let transfer = event.dyn_ref::<DragEvent>().and_then(DragEvent::data_transfer);
-        let files = transfer.and_then(|transfer| transfer.files());
+        let files = event.dyn_ref().map(dropped_files).unwrap_or_default();
         ImportSource::first_file(files).into_iter().for_each(|source| on_import.emit(source));
     });
     [over, drop]

@@ -2,6 +2,7 @@
 
 pub(crate) mod binary_store;
 pub(crate) mod embed;
+pub(crate) mod events;
 pub(crate) mod files;
 pub(crate) mod focus;
 pub(crate) mod host;

@@ -23,6 +23,7 @@ use web_sys::{Element, File, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value};
 use crate::strings;
 
 /// The longest time for which one slice of work blocks the page, in milliseconds.
@@ -125,14 +126,10 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
     };
     // The browser restores the focus when it closes the dialog, as it does on Escape.
     let onclose = props.on_intent.reform(|_: Event| Intent::History(None));
-    let close = {
-        let dialog = dialog.clone();
-        Callback::from(move |_: MouseEvent| call_method(&dialog, "close"))
-    };
+    let close = callback!([dialog], move |_: MouseEvent| call_method(&dialog, "close"));
     // Stop key presses from triggering the shortcuts of the lab behind the dialog.
     let onkeydown = Callback::from(|event: KeyboardEvent| event.stop_propagation());
-    let input = props.input.clone();
-    let onchange = Callback::from(move |event: Event| {
+    let onchange = callback!([input = props.input.clone()], move |event: Event| {
         if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
             entered.set((input.clone(), Options { initial: field.value(), model: None }));
         } else if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
@@ -343,21 +340,17 @@ fn Bars(props: &BarsProps) -> Html {
         });
     }
     let page_button = |text: LocalizedText, target: Option<Window>| {
-        let set_view = view.setter();
-        let onclick = Callback::from(move |_: MouseEvent| set_view.set((target.unwrap_or(window), width)));
+        let onclick = callback!([set_view = view.setter()], move |_: MouseEvent| {
+            set_view.set((target.unwrap_or(window), width));
+        });
         // Use `aria-disabled`, since a disabled button would lose the focus.
         html! { <button type="button" class="btn" aria-disabled={target.is_none().to_string()} {onclick}>{ text.get(lang) }</button> }
     };
-    let onchange = {
-        let (report, set_view) = (report.clone(), view.setter());
-        Callback::from(move |event: Event| {
-            if let Some(key) =
-                event.target_dyn_into::<HtmlSelectElement>().and_then(|select| select.value().parse().ok())
-            {
-                set_view.set((report.window(key), width));
-            }
-        })
-    };
+    let onchange = callback!([report, set_view = view.setter()], move |event: Event| {
+        if let Ok(key) = field_value(&event).parse() {
+            set_view.set((report.window(key), width));
+        }
+    });
     let first_key = report.first_window().key;
     let keys = report.keys().enumerate().filter(|(index, _)| *index < MAX_LISTED_KEYS || *index == first_key);
     let options = keys.map(|(index, key)| {

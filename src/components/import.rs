@@ -11,7 +11,7 @@ use faultscope_labs::catalogue;
 use faultscope_sim::MAX_SPEC_BYTES;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{File, FileList};
+use web_sys::File;
 use yew::prelude::*;
 
 use super::error_card::{InvalidRun, LoadFailure, invalid_run_card};
@@ -25,9 +25,9 @@ pub(crate) enum ImportSource {
 }
 
 impl ImportSource {
-    /// Takes the first file, if any. Call this before resetting a file input, which empties its list.
-    pub(crate) fn first_file(files: Option<FileList>) -> Option<Self> {
-        files.and_then(|files| files.get(0)).map(Self::File)
+    /// Takes the first file, if any.
+    pub(crate) fn first_file(files: Vec<File>) -> Option<Self> {
+        files.into_iter().next().map(Self::File)
     }
 }
 

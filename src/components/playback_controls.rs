@@ -8,11 +8,11 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
 use crate::components::playhead::Playhead;
+use crate::platform::events::{callback, field_value};
 use crate::strings;
 
 /// The inputs of the playback controls.
@@ -129,10 +129,8 @@ fn speed_label(props: &PlaybackControlsProps) -> String {
 }
 
 fn speed_slider(props: &PlaybackControlsProps) -> Html {
-    let on_intent = props.on_intent.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        let slider: Option<HtmlInputElement> = event.target_dyn_into();
-        if let Some(speed) = slider.and_then(|slider| slider.value().parse().ok()) {
+    let oninput = callback!([on_intent = props.on_intent.clone()], move |event: InputEvent| {
+        if let Ok(speed) = field_value(&event).parse() {
             on_intent.emit(Intent::Speed(speed));
         }
     });

@@ -15,10 +15,11 @@ use faultscope_scene::Theme;
 pub(crate) use feedback::state_badge;
 use figure::FigureView;
 use replay::ReplayView;
-use web_sys::{Element, HtmlInputElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
+use crate::platform::events::field_value;
 use crate::platform::{focus, styles};
 use crate::strings;
 
@@ -222,9 +223,7 @@ impl QuestionView {
             Some(Response::Number(number)) => number.to_string(),
             _ => self.draft.number.clone(),
         };
-        let oninput = link.callback(|event: InputEvent| {
-            Msg::Type(event.target_unchecked_into::<HtmlInputElement>().value())
-        });
+        let oninput = link.callback(|event: InputEvent| Msg::Type(field_value(&event)));
         // A sandboxed frame may not submit a form.
         let onkeydown =
             link.batch_callback(|event: KeyboardEvent| (event.key() == "Enter").then_some(Msg::Check));

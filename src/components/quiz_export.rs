@@ -6,9 +6,9 @@ use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_practice::export::Quiz;
 use faultscope_skills::skills;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use crate::platform::events::field_value;
 use crate::platform::{files, styles};
 use crate::strings;
 
@@ -114,10 +114,7 @@ fn skill_field(form: &UseStateHandle<Form>, lab: &Lab, lang: Lang) -> Html {
     let option = |id: &'static str, title: &'static str| html! { <option value={id} selected={form.skill == id}>{ title }</option> };
     let form = form.clone();
     let onchange = move |event: Event| {
-        form.set(Form {
-            skill: event.target_unchecked_into::<HtmlSelectElement>().value(),
-            ..Form::clone(&form)
-        });
+        form.set(Form { skill: field_value(&event), ..Form::clone(&form) });
     };
     html! {
         <label key={lab.id}>
@@ -139,7 +136,7 @@ fn number_field(
     let form = form.clone();
     let oninput = move |event: InputEvent| {
         let mut edited = Form::clone(&form);
-        set(&mut edited, event.target_unchecked_into::<HtmlInputElement>().value());
+        set(&mut edited, field_value(&event));
         form.set(edited);
     };
     html! {

@@ -12,6 +12,7 @@ use faultscope_sim::{InFlightMessage, Node};
 use yew::prelude::*;
 
 use crate::components::panels::{PanelProps, name_and_id};
+use crate::platform::events::callback;
 use crate::strings;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
@@ -67,13 +68,11 @@ fn hotspot_row(index: usize, hotspot: &Hotspot, props: &PanelProps) -> Html {
 
 fn row(item: ListEntry, props: &PanelProps) -> Html {
     let is_selected = props.selection == item.selection;
-    let onclick = {
-        let (on_intent, selection) = (props.on_intent.clone(), item.selection);
-        Callback::from(move |_: MouseEvent| {
+    let onclick =
+        callback!([on_intent = props.on_intent.clone(), selection = item.selection], move |_: MouseEvent| {
             on_intent.emit(Intent::Select(selection));
             on_intent.emit(Intent::Overlay(Some(Overlay::Actions)));
-        })
-    };
+        });
     html! {
         <li key={item.key.clone()}>
             <button type="button" data-item={item.key} aria-pressed={is_selected.to_string()} {onclick}>

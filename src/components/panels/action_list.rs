@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value};
 use crate::strings;
 
 /// The maximum number of actions listed around the cursor.
@@ -113,15 +114,11 @@ fn AddForm(props: &AddFormProps) -> Html {
             }
         })
     };
-    let input_value = |event: &InputEvent| event.target_unchecked_into::<HtmlInputElement>().value();
-    let on_time_input = {
-        let setter = time_text.setter();
-        Callback::from(move |event: InputEvent| setter.set(Some(input_value(&event))))
-    };
-    let on_action_input = {
-        let setter = action_text.setter();
-        Callback::from(move |event: InputEvent| setter.set(input_value(&event)))
-    };
+    let on_time_input = callback!([setter = time_text.setter()], move |event: InputEvent| {
+        setter.set(Some(field_value(&event)));
+    });
+    let on_action_input =
+        callback!([setter = action_text.setter()], move |event: InputEvent| setter.set(field_value(&event)));
     html! {
         <form class={classes!("add-action", parse_error.is_some().then_some("wrong"))} {onsubmit}>
             <div class="control">

@@ -8,12 +8,12 @@ use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::link;
 use faultscope_framework::run::session::{BranchComparison, BranchId, BranchInfo, ComparedBranch, Session};
 use faultscope_sim::{MonitorStatus, PropertyKind};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value};
 use crate::strings;
 
 /// The list of the run's branches.
@@ -45,10 +45,8 @@ fn branch_row(
     let (lang, id) = (props.lang, branch.id);
     let emit =
         |intent: BranchIntent| props.on_intent.reform(move |_: MouseEvent| Intent::Branch(intent.clone()));
-    let compare = {
-        let compared = compared.clone();
-        Callback::from(move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))))
-    };
+    let compare =
+        callback!([compared], move |_: MouseEvent| compared.set(Some(id).filter(|_| *compared != Some(id))));
     let url =
         session.branch_spec(id).map(|text| url::fragment(&link::encode_link(&text))).unwrap_or_default();
     let range_label =
@@ -95,7 +93,7 @@ struct RenameFieldProps {
 fn RenameField(props: &RenameFieldProps) -> Html {
     let (id, on_intent) = (props.id, props.on_intent.clone());
     let onchange = Callback::from(move |event: Event| {
-        let name = event.target_unchecked_into::<HtmlInputElement>().value();
+        let name = field_value(&event);
         on_intent.emit(Intent::Branch(BranchIntent::Rename(id, name)));
     });
     html! {

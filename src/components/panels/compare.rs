@@ -11,13 +11,13 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Session};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::variants::correctness_icon;
 use super::{PanelProps, statistics, verdicts};
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value, selected_index};
 use crate::strings;
 
 /// Renders both runs' costs up to the cursor, and the verdicts that differ.
@@ -186,35 +186,23 @@ fn SettingField(props: &SettingFieldProps) -> Html {
         (use_state(|| 0_usize), use_state(String::new), use_state(|| None::<String>));
     let schema = session.schema();
     let Some(setting) = schema.get(*chosen).or_else(|| schema.first()) else { return html! {} };
-    let choose = {
-        let (chosen, draft, error_text) = (chosen.clone(), draft.clone(), error_text.clone());
-        Callback::from(move |event: Event| {
-            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
-            chosen.set(usize::try_from(index).unwrap_or_default());
-            draft.set(String::new());
-            error_text.set(None);
-        })
-    };
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
-        })
-    };
-    let onsubmit = {
-        let (panel, key, draft, error_text) = (panel.clone(), setting.key, draft.clone(), error_text.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            let value = draft.trim().to_owned();
-            let result = reopen::with_setting(&panel.handle.read(), key, &value).map(|_| ());
-            match result {
-                Ok(()) => panel
-                    .on_intent
-                    .emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value)))),
-                Err(error) => error_text.set(Some(error.message(panel.lang))),
+    let choose = callback!([chosen, draft, error_text], move |event: Event| {
+        chosen.set(selected_index(&event));
+        draft.set(String::new());
+        error_text.set(None);
+    });
+    let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
+    let onsubmit = callback!([panel, key = setting.key, draft, error_text], move |event: SubmitEvent| {
+        event.prevent_default();
+        let value = draft.trim().to_owned();
+        let result = reopen::with_setting(&panel.handle.read(), key, &value).map(|_| ());
+        match result {
+            Ok(()) => {
+                panel.on_intent.emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value))))
             }
-        })
-    };
+            Err(error) => error_text.set(Some(error.message(panel.lang))),
+        }
+    });
     let value = session.settings().get(setting.key).map(|value| value.to_string()).unwrap_or_default();
     let is_invalid = error_text.is_some();
     html! {

@@ -9,6 +9,7 @@ use faultscope_framework::run::session::Session;
 use yew::prelude::*;
 
 use crate::components::icons::icon;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// Renders an action's button, flagged if the action is outside the variant's fault model.
@@ -21,10 +22,9 @@ pub(super) fn button(
     let warning = fault_forms::fault_outside_model(session, &item.action).map(|kind| {
         strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))])
     });
-    let onclick = {
-        let (on_intent, action) = (on_intent.clone(), item.action.clone());
-        Callback::from(move |_: MouseEvent| on_intent.emit(Intent::Act(action.clone())))
-    };
+    let onclick = callback!([on_intent, action = item.action.clone()], move |_: MouseEvent| {
+        on_intent.emit(Intent::Act(action.clone()));
+    });
     let class = classes!("context-action", item.is_fault.then_some("fault"));
     html! {
         <li class={item.is_advanced.then_some("advanced")}>

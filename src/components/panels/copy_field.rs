@@ -8,6 +8,7 @@ use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use crate::components::icons::icon;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// The outcome of copying to the clipboard.
@@ -48,26 +49,20 @@ pub(crate) fn CopyField(props: &CopyFieldProps) -> Html {
             field.dyn_ref().map(HtmlTextAreaElement::select);
         }
     };
-    let onfocus = {
-        let select = select.clone();
-        Callback::from(move |_: FocusEvent| {
-            select();
-        })
-    };
-    let onclick = {
-        let (copy_state, text) = (copy_state.clone(), props.text.clone());
-        Callback::from(move |_: MouseEvent| {
-            let (copy_state, text, select) = (copy_state.clone(), text.clone(), select.clone());
-            spawn_local(async move {
-                if copy_to_clipboard(&text).await {
-                    copy_state.set(CopyState::Done);
-                } else {
-                    select();
-                    copy_state.set(CopyState::Manual);
-                }
-            });
-        })
-    };
+    let onfocus = callback!([select], move |_: FocusEvent| {
+        select();
+    });
+    let onclick = callback!([copy_state, text = props.text.clone()], move |_: MouseEvent| {
+        let (copy_state, text, select) = (copy_state.clone(), text.clone(), select.clone());
+        spawn_local(async move {
+            if copy_to_clipboard(&text).await {
+                copy_state.set(CopyState::Done);
+            } else {
+                select();
+                copy_state.set(CopyState::Manual);
+            }
+        });
+    });
     let (glyph, label) = match *copy_state {
         CopyState::Done => (Icon::Check, strings::COPIED),
         CopyState::Idle | CopyState::Manual => (Icon::Copy, strings::COPY),

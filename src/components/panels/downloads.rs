@@ -11,11 +11,11 @@ use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::session::Session;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value};
 use crate::platform::{files, host};
 use crate::state::preferences;
 use crate::strings;
@@ -75,9 +75,9 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
     let error_text = use_state(|| None::<String>);
     let lang = props.lang;
     let button = |format: LessonFormat| {
-        let (props, error_text) = (props.clone(), error_text.setter());
-        let onclick =
-            Callback::from(move |_: MouseEvent| error_text.set(download_lesson(&props, format).err()));
+        let onclick = callback!([props, error_text = error_text.setter()], move |_: MouseEvent| {
+            error_text.set(download_lesson(&props, format).err());
+        });
         html! {
             <button type="button" class="btn" data-export={format.file_info().0} {onclick}>
                 { icon(Icon::File) }<span>{ format.label().get(lang) }</span>
@@ -161,13 +161,11 @@ fn time_field(
     value: &UseStateHandle<String>,
     error_text: &UseStateHandle<Option<String>>,
 ) -> Html {
-    let (setter, error_text) = (value.setter(), error_text.setter());
-    let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-            setter.set(input.value());
+    let oninput =
+        callback!([setter = value.setter(), error_text = error_text.setter()], move |event: InputEvent| {
+            setter.set(field_value(&event));
             error_text.set(None);
-        }
-    });
+        });
     html! {
         <label class="span-end" for={id}>
             <span>{ label }</span>

@@ -19,6 +19,7 @@ use yew::prelude::*;
 use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
 use crate::components::split_panes;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// The inspector pane.
@@ -133,8 +134,7 @@ fn step_navigation(inspection: &NodeInspection, props: &PanelProps) -> Html {
 
 /// Returns a click handler that opens the full list of a node's actions.
 fn open_all_actions(id: NodeId, on_intent: &Callback<Intent>) -> Callback<MouseEvent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |_: MouseEvent| {
+    callback!([on_intent], move |_: MouseEvent| {
         on_intent.emit(Intent::SelectWithoutPopover(Selection::Node(id)));
         on_intent.emit(Intent::Overlay(Some(Overlay::Actions)));
     })

@@ -21,6 +21,7 @@ use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
+use crate::platform::events::callback;
 use crate::platform::{focus, host};
 use crate::state::progress;
 use crate::strings;
@@ -206,8 +207,7 @@ fn question_view(question: &Question, lesson: &LessonProgress, cx: &RenderContex
     let lang = cx.lang;
     let localize = |text: &LocalizedString| lesson.interpolate(text, lang);
     let choose = |index: usize| {
-        let cx = cx.clone();
-        Callback::from(move |event: MouseEvent| {
+        callback!([cx], move |event: MouseEvent| {
             // The options become disabled, so move the focus to Next.
             let panel = event
                 .target_dyn_into::<Element>()

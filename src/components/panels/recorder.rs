@@ -10,7 +10,7 @@ use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::session::Session;
-use web_sys::{Element, HtmlInputElement, HtmlTextAreaElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::PanelProps;
@@ -18,6 +18,7 @@ use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value};
 use crate::platform::{focus, route, storage, styles};
 use crate::strings;
 
@@ -60,17 +61,13 @@ impl Editor {
     }
 
     fn on_click(&self, change: impl Fn(&mut Draft) + 'static) -> Callback<MouseEvent> {
-        let editor = self.clone();
-        Callback::from(move |_| editor.edit(&mut |draft| change(draft)))
+        callback!([editor = self.clone()], move |_| editor.edit(&mut |draft| change(draft)))
     }
 
     fn on_input(&self, change: impl Fn(&mut Draft, &str) + 'static) -> Callback<InputEvent> {
-        let editor = self.clone();
-        Callback::from(move |event: InputEvent| {
-            let line = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
-            let value =
-                line.or_else(|| event.target_dyn_into::<HtmlTextAreaElement>().map(|area| area.value()));
-            editor.edit(&mut |draft| change(draft, value.as_deref().unwrap_or_default()));
+        callback!([editor = self.clone()], move |event: InputEvent| {
+            let value = field_value(&event);
+            editor.edit(&mut |draft| change(draft, &value));
         })
     }
 }

@@ -5,12 +5,12 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::run::session::Breakpoint;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, name_and_id};
 use crate::components::icons::icon;
+use crate::platform::events::{callback, field_value, selected_index};
 use crate::strings;
 
 /// Example conditions, which fill in the field when clicked.
@@ -33,26 +33,12 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
         "" => None,
         text => session.parse_predicate(text).err().map(|error| error.message(lang)),
     };
-    let choose = {
-        let chosen = chosen.clone();
-        Callback::from(move |event: Event| {
-            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
-            chosen.set(usize::try_from(index).unwrap_or_default());
-        })
-    };
-    let oninput = {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            draft.set(event.target_unchecked_into::<HtmlInputElement>().value());
-        })
-    };
-    let onsubmit = {
-        let (on_intent, draft) = (props.on_intent.clone(), draft.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            on_intent.emit(Intent::RunUntil(draft.trim().to_owned()));
-        })
-    };
+    let choose = callback!([chosen], move |event: Event| chosen.set(selected_index(&event)));
+    let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
+    let onsubmit = callback!([on_intent = props.on_intent.clone(), draft], move |event: SubmitEvent| {
+        event.prevent_default();
+        on_intent.emit(Intent::RunUntil(draft.trim().to_owned()));
+    });
     let is_invalid = parse_error.is_some();
     let disabled = is_invalid || draft.trim().is_empty();
     html! {
@@ -84,8 +70,7 @@ pub(crate) fn RunUntilSheet(props: &PanelProps) -> Html {
 }
 
 fn example_button(example: &'static str, draft: &UseStateHandle<String>) -> Html {
-    let setter = draft.setter();
-    let onclick = Callback::from(move |_: MouseEvent| setter.set(example.to_owned()));
+    let onclick = callback!([setter = draft.setter()], move |_: MouseEvent| setter.set(example.to_owned()));
     html! { <button type="button" class="context-action" {onclick}><code>{ example }</code></button> }
 }
 

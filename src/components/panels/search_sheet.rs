@@ -13,13 +13,13 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, verdicts};
 use crate::components::icons::icon;
 use crate::components::notice;
+use crate::platform::events::{callback, field_value, selected_index};
 use crate::strings;
 use crate::worker::{now_ms, send_request};
 
@@ -90,8 +90,7 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
             status.setter(),
             cancel_flag.clone(),
         );
-        let handle = props.handle.clone();
-        Callback::from(move |inputs: BoundInputs| {
+        callback!([handle = props.handle.clone()], move |inputs: BoundInputs| {
             let request =
                 open_request(&handle.read().spec().to_string(), &inputs, *pending_writes, *near_violation);
             setter.set(inputs);
@@ -154,7 +153,7 @@ fn bound_field(
     let (state, current) = (inputs.clone(), inputs[index].clone());
     let oninput = Callback::from(move |event: InputEvent| {
         let mut changed = (*state).clone();
-        changed[index] = event.target_unchecked_into::<HtmlInputElement>().value();
+        changed[index] = field_value(&event);
         state.set(changed);
     });
     let id = format!("search-{key}");
@@ -176,9 +175,7 @@ fn binary_select(
 ) -> Html {
     let (setter, current) = (is_second.setter(), **is_second);
     let id = format!("search-{name}");
-    let onchange = Callback::from(move |event: Event| {
-        setter.set(event.target_unchecked_into::<HtmlSelectElement>().selected_index() == 1);
-    });
+    let onchange = Callback::from(move |event: Event| setter.set(selected_index(&event) == 1));
     html! {
         <div class="bound">
             <label for={id.clone()}>{ title.get(lang) }</label>

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
 use crate::components::icons::icon;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
@@ -51,8 +52,7 @@ fn card_content(props: &PanelProps) -> Option<(String, Html)> {
 
 /// Wraps `on_intent` so that closing the card also clears the selection, which would otherwise reopen it.
 fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |intent: Intent| {
+    callback!([on_intent], move |intent: Intent| {
         let is_close = intent == Intent::Overlay(None);
         on_intent.emit(intent);
         if is_close {
@@ -64,13 +64,10 @@ fn deselect_on_close(on_intent: &Callback<Intent>) -> Callback<Intent> {
 fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(String, Html)> {
     let (node, name) = (session.world().node(id)?, session.node_name(id, props.lang));
     let actions = node_actions(session, id, props.rules.as_ref(), props.lang);
-    let inspect = {
-        let on_intent = props.on_intent.clone();
-        Callback::from(move |_: MouseEvent| {
-            on_intent.emit(Intent::Tab(Tab::Inspect));
-            on_intent.emit(Intent::Overlay(None::<Overlay>));
-        })
-    };
+    let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
+        on_intent.emit(Intent::Tab(Tab::Inspect));
+        on_intent.emit(Intent::Overlay(None::<Overlay>));
+    });
     let content = html! {
         <>
             { inspector::node_header(session, node, &name, props.lang) }

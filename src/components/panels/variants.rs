@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// The variant picker sheet.
@@ -60,8 +61,7 @@ pub(crate) fn variant_item(
 ) -> Html {
     let info = variant.info();
     let is_current = info.id == current_id;
-    let on_intent = on_intent.clone();
-    let onclick = Callback::from(move |_: MouseEvent| {
+    let onclick = callback!([on_intent], move |_: MouseEvent| {
         on_intent.emit(Intent::Variant(info.id));
         on_intent.emit(Intent::Overlay(None));
     });

@@ -17,6 +17,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::components::notice;
+use crate::platform::events::callback;
 use crate::strings;
 use crate::worker::send_request;
 
@@ -85,29 +86,17 @@ pub(crate) fn CauseAnalysis(props: &CauseAnalysisProps) -> Html {
             move || stop.borrow().set(true)
         });
     }
-    let start = {
-        let (status, stop, on_intent) = (status.setter(), stop.clone(), on_intent.clone());
-        Callback::from(move |_: MouseEvent| {
-            let until_us = handle.read().end_us();
-            status.set(Status::Running(0));
-            let cancel_flag = Rc::new(Cell::new(false));
-            stop.replace(cancel_flag.clone()).set(true);
-            spawn_local(run_analysis(
-                query.clone(),
-                until_us,
-                cancel_flag,
-                status.clone(),
-                on_intent.clone(),
-            ));
-        })
-    };
-    let cancel = {
-        let status = status.setter();
-        Callback::from(move |_: MouseEvent| {
-            stop.borrow().set(true);
-            status.set(Status::Ready);
-        })
-    };
+    let start = callback!([status = status.setter(), stop, on_intent], move |_: MouseEvent| {
+        let until_us = handle.read().end_us();
+        status.set(Status::Running(0));
+        let cancel_flag = Rc::new(Cell::new(false));
+        stop.replace(cancel_flag.clone()).set(true);
+        spawn_local(run_analysis(query.clone(), until_us, cancel_flag, status.clone(), on_intent.clone()));
+    });
+    let cancel = callback!([status = status.setter()], move |_: MouseEvent| {
+        stop.borrow().set(true);
+        status.set(Status::Ready);
+    });
     html! {
         <div class="why causes">
             if let Status::Done { steps, .. } = &*status { { traced_steps(steps, lang, &on_intent) } }

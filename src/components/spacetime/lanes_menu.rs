@@ -5,10 +5,11 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
 use faultscope_framework::run::session::Session;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::panels::Menu;
+use crate::platform::events::selected_index;
 use crate::strings;
 
 /// Renders the lanes menu and, if any lanes are hidden, a button that shows them.
@@ -68,10 +69,9 @@ fn lane_item(
         }
     };
     let choose = on_command.reform(move |event: Event| {
-        let index = event.target_dyn_into::<HtmlSelectElement>().map_or(0, |select| select.selected_index());
         LaneCommand::SetMode(
             node,
-            LANE_MODES.get(index.max(0) as usize).map_or(LaneMode::Full, |(mode, ..)| *mode),
+            LANE_MODES.get(selected_index(&event)).map_or(LaneMode::Full, |(mode, ..)| *mode),
         )
     });
     let mode = lane_mode(arrangement, node);

@@ -6,11 +6,11 @@ use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskLi
 use faultscope_framework::analysis::fault_level::FaultLevel;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
-use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::content::{lesson_text, use_labs, use_task_list};
 use super::widgets::{alert, button, filter_map};
+use crate::platform::events::{callback, field_value};
 use crate::platform::{route, storage};
 use crate::strings;
 
@@ -99,13 +99,11 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
     };
     let shown = draft.items.iter().take(MAX_ITEMS).map(one_question).collect();
     let list = use_task_list(Assignment::new(0, "", shown).ok(), lang);
-    let (dispatcher, set_error) = (draft.dispatcher(), error.setter());
-    let on_edit = Callback::from(move |edit| {
+    let on_edit = callback!([dispatcher = draft.dispatcher(), set_error = error.setter()], move |edit| {
         set_error.set(None);
         dispatcher.dispatch(edit);
     });
-    let oninput =
-        on_edit.reform(|it: InputEvent| Edit::Title(it.target_unchecked_into::<HtmlInputElement>().value()));
+    let oninput = on_edit.reform(|it: InputEvent| Edit::Title(field_value(&it)));
     let (current, set_error, set_lab) = (draft.clone(), error.setter(), lab.setter());
     let publish = Callback::from(move |_| set_error.set(current.publish(lang).err()));
     let labs =
@@ -137,8 +135,7 @@ pub(super) fn Builder(props: &BuilderProps) -> Html {
 
 /// Renders a labelled menu of `(value, text)` options.
 fn select(label: &str, options: Vec<(String, String)>, current: &str, on_change: &Callback<String>) -> Html {
-    let onchange =
-        on_change.reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
+    let onchange = on_change.reform(|event: Event| field_value(&event));
     let option = |(value, text): (String, String)| html! { <option selected={value == current} value={value.clone()}>{ text }</option> };
     html! { <label class="menu-field">{ label }<select class="field" {onchange}>{ for options.into_iter().map(option) }</select></label> }
 }

@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::page_context::PageProps;
+use crate::platform::events::callback;
 use crate::strings;
 
 /// The id of the element that takes the focus after a navigation.
@@ -17,8 +18,7 @@ pub(super) fn filter_map<A, B: 'static>(
     callback: &Callback<B>,
     map: impl Fn(A) -> Option<B> + 'static,
 ) -> Callback<A> {
-    let callback = callback.clone();
-    Callback::from(move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
+    callback!([callback], move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
 }
 
 fn top_bar(page: &PageProps, start: Html) -> Html {

@@ -24,6 +24,7 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
+use crate::platform::events::callback;
 use crate::platform::host;
 
 /// A lazily loaded view, with its properties.
@@ -148,21 +149,18 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
     let refresh = use_force_update();
     let (lang, on_intent) = view.lang_and_callback();
     let chunk = view.chunk();
-    let load = {
-        let (load_error, on_intent) = (load_error.setter(), on_intent.clone());
-        Callback::from(move |()| {
-            let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
-            spawn_local(async move {
-                match load_renderer(chunk).await {
-                    Ok(()) => {
-                        refresh.force_update();
-                        on_intent.emit(Intent::PanelLoaded);
-                    }
-                    Err(_) => load_error.set(Some(LoadFailure::last())),
+    let load = callback!([load_error = load_error.setter(), on_intent], move |()| {
+        let (load_error, refresh, on_intent) = (load_error.clone(), refresh.clone(), on_intent.clone());
+        spawn_local(async move {
+            match load_renderer(chunk).await {
+                Ok(()) => {
+                    refresh.force_update();
+                    on_intent.emit(Intent::PanelLoaded);
                 }
-            });
-        })
-    };
+                Err(_) => load_error.set(Some(LoadFailure::last())),
+            }
+        });
+    });
     let render = view.renderer();
     {
         let load = load.clone();
@@ -179,8 +177,7 @@ pub(crate) fn LazyPanel(props: &LazyPanelProps) -> Html {
         (Some(render), _) => render(view.clone()),
         (None, None) => Html::default(),
         (None, Some(failure)) => {
-            let load_error = load_error.setter();
-            let dismiss = Callback::from(move |()| load_error.set(None));
+            let dismiss = callback!([load_error = load_error.setter()], move |()| load_error.set(None));
             let refresh = load.reform(|()| ());
             load_failure_card(failure, lang, &refresh, &dismiss)
         }
