@@ -389,40 +389,6 @@ impl faultscope_core::Message for Message {
     }
 }
 
-/// The cost of one transaction, excluding the client's BEGIN and the response to it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct TransactionCost {
-    /// Messages between servers, including retries and inquiries but not acknowledgements.
-    pub messages: u32,
-    /// Acknowledgements, which some cost models exclude.
-    pub acks: u32,
-    /// Forced writes by the coordinator and the participants.
-    pub forced_writes: u32,
-}
-
-impl TransactionCost {
-    /// Returns the cost of a failure-free commit with N participants and a separate coordinator: 3N messages,
-    /// N acknowledgements and 2N + 1 forced writes.
-    pub const fn for_commit(participants: u32) -> Self {
-        Self {
-            messages: participants.saturating_mul(3),
-            acks: participants,
-            forced_writes: participants.saturating_mul(2).saturating_add(1),
-        }
-    }
-
-    /// Counts a message that was sent.
-    pub fn add_message(&mut self, message: &Message) {
-        match message {
-            Message::Begin { .. } | Message::Outcome { .. } | Message::Forget { .. } => {}
-            Message::Ack { .. } | Message::HaveCommitted { .. } | Message::Aborted { .. } => {
-                self.acks = self.acks.saturating_add(1);
-            }
-            _ => self.messages = self.messages.saturating_add(1),
-        }
-    }
-}
-
 /// A per-transaction timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Timer {

@@ -51,8 +51,8 @@
 //! # Cost
 //!
 //! With `N` participants, not counting the coordinator or the client, a failure-free commit costs 3N messages
-//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes; see [`TransactionCost::for_commit`]. This excludes the
-//! client's BEGIN, the response to it, and writes forced at boot.
+//! (PREPARE, YES, COMMIT), N ACKs and 2N + 1 forced writes. This excludes the client's BEGIN, the response to it,
+//! and writes forced at boot.
 
 mod client;
 mod coordinator;
@@ -68,7 +68,7 @@ pub use coordinator::{Coordinator, CoordinatorTransaction, Phase};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{
     AcceptedVotes, AccountChange, Ballot, Command, Decision, Message, NoVoteReason, Reply, State, Timer,
-    TransactionCost, TransactionId, TransferPart, TransferRejectReason, Vote,
+    TransactionId, TransferPart, TransferRejectReason, Vote,
 };
 pub use note::{DecisionReason, Note};
 pub use participant::termination::{InquiryResponse, Termination};

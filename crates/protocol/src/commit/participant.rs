@@ -65,17 +65,6 @@ impl Participant {
         exists.then(|| self.disk.balances.get(&account).copied().unwrap_or(params.initial_balance))
     }
 
-    /// Returns the sum of all balances at this participant.
-    pub fn total_balance(&self, params: &Params) -> i128 {
-        let changed: i128 = self
-            .disk
-            .balances
-            .values()
-            .map(|&balance| i128::from(balance) - i128::from(params.initial_balance))
-            .sum();
-        i128::from(params.accounts) * i128::from(params.initial_balance) + changed
-    }
-
     /// Returns the accounts locked by `transaction`.
     pub fn locked_by(&self, transaction: TransactionId) -> Vec<u32> {
         self.locks.iter().filter(|(_, holder)| **holder == transaction).map(|(&account, _)| account).collect()
