@@ -12,7 +12,7 @@ use proptest::sample::{Index, select};
 use proptest::{prop_oneof, proptest};
 
 use super::harness::{Check, once, per_lab};
-use super::{reference_lab, second_node, trial, variants, variants_before};
+use super::{lab_seed, reference_lab, second_node, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(mutated_inputs_neither_panic_nor_stall),
@@ -43,13 +43,13 @@ fn seed_corpus(lab: &'static Lab) -> Vec<String> {
     specs
 }
 
-/// Mutates run specs, lessons, packed links and run files. The labs share the total number of inputs.
+/// Mutates run specs, lessons, packed links and run files.
 fn mutated_inputs_neither_panic_nor_stall(lab: &'static Lab) {
-    let inputs = by_tier(20_000_u64, 1_000_000).div_ceil(faultscope_labs::LABS.len() as u64);
+    let inputs = by_tier(1_000_u64, 50_000);
     let specs = seed_corpus(lab);
     let packed: Vec<String> = specs.iter().map(|text| packed_link(text)).collect();
     let lessons: Vec<&str> = lab.lessons.iter().map(|lesson| lesson.text).collect();
-    let first = variants_before(lab) * inputs;
+    let first = lab_seed(lab) * inputs;
     let mut stats = FuzzStats::default();
     for number in first..first + inputs {
         let index = number as usize;

@@ -10,7 +10,7 @@ use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
 use faultscope_testing::by_tier;
 
 use super::harness::{Check, once, per_lab};
-use super::{reference_lab, second_node, trial, variants, variants_before};
+use super::{lab_seed, reference_lab, second_node, trial, variants};
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
@@ -326,7 +326,7 @@ fn invalid_predicate_is_rejected(lab: &'static Lab) {
 
 /// A run with random actions round-trips through its spec, including cursor, panels and fingerprint.
 fn run_spec_round_trips_with_random_actions(lab: &'static Lab) {
-    for (number, variant) in (variants_before(lab)..).zip(variants(lab)) {
+    for (number, variant) in (lab_seed(lab)..).zip(variants(lab)) {
         let nodes = [NodeId::server(1), second_node(variant)];
         for round in 0..by_tier(3, 30_u64) {
             let seed = round * 1_000 + number;
