@@ -75,7 +75,7 @@ impl LabView for LogicalModel {
             regions::draw(diagram, &layout, focus.selected, key);
         }
         timelines::draw_processes(diagram, &layout, world, shows_time);
-        timelines::draw_messages(diagram, &layout, world);
+        timelines::draw_messages(diagram, &layout);
         timelines::draw_events(diagram, &layout, focus);
         let preview = gestures::add_slots(diagram, &layout, world, history);
         gestures::add_events(diagram, &layout, world);

@@ -1,7 +1,7 @@
 //! The evidence on which the observer judges one peer: a heartbeat trace, ping results or a φ curve.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, TimeAxis, Tint, Vote, VoteState, WidgetPainter, font};
+use faultscope_framework::lab::diagram::{Diagram, Lanes, Tint, Vote, VoteState, WidgetPainter, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
@@ -24,26 +24,9 @@ pub(super) struct PeerEvidence<'a> {
     pub(super) view: &'a Peer,
 }
 
-/// A time axis on which the current time has a fixed position, even at the start of a run.
-struct ScrollingAxis {
-    rect: Rect,
-    axis: TimeAxis,
-    /// The length of the visible past, which is added to every time to keep the axis positive.
-    past_us: u64,
-}
-
-impl ScrollingAxis {
-    fn new(rect: Rect, now_us: u64, past_us: u64, future_us: u64) -> Self {
-        Self { rect, axis: TimeAxis { from_us: now_us, until_us: now_us + past_us + future_us }, past_us }
-    }
-
-    fn x(&self, at_us: u64) -> f64 {
-        self.axis.x(self.rect, at_us + self.past_us)
-    }
-
-    fn contains(&self, at_us: u64) -> bool {
-        self.axis.contains(at_us + self.past_us)
-    }
+/// Returns a lane on which the current time has a fixed position, even at the start of a run.
+fn scrolling_lane(rect: Rect, now_us: u64, past_us: u64, future_us: u64) -> Lanes {
+    Lanes::rows(rect, 1).showing(now_us as i64 - past_us as i64, now_us + future_us)
 }
 
 /// Returns the part of `row` between two x coordinates.
@@ -80,34 +63,26 @@ impl PeerEvidence<'_> {
     fn draw_heartbeats(&self, widgets: &mut WidgetPainter<'_>, lane: Rect, now_us: u64, lang: Lang) -> Rect {
         let mut trace = lane.centered(lane.width, 84.0);
         let past_us = (5 * self.params.timeout_us / 2).min(MAX_ARRIVALS as u64 * self.params.interval_us);
-        let scroll = ScrollingAxis::new(trace, now_us, past_us, 3 * past_us / 5);
+        let scroll = scrolling_lane(trace, now_us, past_us, 3 * past_us / 5);
         let labels = trace.take_bottom(if trace.height >= 42.0 { 15.0 } else { 0.0 });
         let bar = trace.take_bottom((trace.height / 4.0).min(16.0));
         let now_x = scroll.x(now_us);
-        let arrivals: Vec<u64> = self.history.arrivals_us(self.peer).map(|at_us| at_us + past_us).collect();
-        widgets.pulses(
-            trace.inset(0.0, trace.height / 10.0),
-            scroll.axis,
-            now_us + past_us,
-            &arrivals,
-            OBSERVER_TINT,
-        );
-        let (top, bottom) = (Point::new(now_x, trace.y), Point::new(now_x, bar.bottom()));
-        widgets.pen().line(top, bottom, Style::stroke(ColorToken::Accent, 1.5));
+        let arrivals: Vec<u64> = self.history.arrivals_us(self.peer).collect();
+        widgets.pulses(&scroll, trace.inset(0.0, trace.height / 10.0), now_us, &arrivals, OBSERVER_TINT);
+        widgets.instant(&scroll, trace.union(bar), now_us, Style::stroke(ColorToken::Accent, 1.5));
         let mut verdict = between(trace, now_x + 6.0, trace.right());
         if verdict.height >= 44.0 {
             widgets.text(verdict.take_top(13.0), strings::NOW.get(lang), font::CAPTION, ColorToken::Accent);
         }
         let Some((set_us, fires_us)) = self.history.timeout_us(self.peer) else { return verdict };
-        let (start_x, timeout_x) = (scroll.x(set_us), scroll.x(fires_us));
-        let bar = bar.centered(bar.width, 7.0);
-        for (from_x, to_x, color) in [
-            (start_x, timeout_x, ColorToken::Hair),
-            (start_x, now_x.min(timeout_x), ColorToken::InkSoft),
-            (timeout_x, now_x, ColorToken::Danger),
+        let (bar, timeout_x) = (bar.centered(bar.width, 7.0), scroll.x(fires_us));
+        for (span, color) in [
+            (scroll.span(bar, set_us, fires_us), ColorToken::Hair),
+            (scroll.span(bar, set_us, now_us.min(fires_us)), ColorToken::InkSoft),
+            (scroll.span(bar, fires_us, now_us), ColorToken::Danger),
         ] {
-            if to_x > from_x {
-                widgets.pen().rect(between(bar, from_x, to_x), 1.0, Style::fill(color));
+            if span.width > 0.0 {
+                widgets.pen().rect(span, 1.0, Style::fill(color));
             }
         }
         if scroll.contains(fires_us) {
@@ -171,7 +146,7 @@ impl PeerEvidence<'_> {
         side.take_left(8.0);
         let marks = plot.take_bottom((plot.height / 8.0).min(9.0));
         let past_us = (8 * self.params.interval_us).min((MAX_PHI_SAMPLES as u64 - 1) * self.params.tick_us);
-        let scroll = ScrollingAxis::new(plot, now_us, past_us, 0);
+        let scroll = scrolling_lane(plot, now_us, past_us, 0);
         let threshold = f64::from(self.params.threshold);
         let y = |tenths: f64| plot.bottom() - plot.height * (tenths / (1.25 * threshold)).min(1.0);
         let limit = (Point::new(plot.x, y(threshold)), Point::new(plot.right(), y(threshold)));
@@ -182,12 +157,7 @@ impl PeerEvidence<'_> {
         let below = Rect { y: limit.0.y + 1.0, height: (plot.bottom() - limit.0.y - 4.0).min(14.0), ..plot };
         widgets.first_fitting(below, &[&label], font::CAPTION, ColorToken::Quiet);
         for at_us in self.history.arrivals_us(self.peer).filter(|&at_us| scroll.contains(at_us)) {
-            let x = scroll.x(at_us);
-            widgets.pen().line(
-                Point::new(x, marks.y),
-                Point::new(x, marks.bottom()),
-                Style::stroke(OBSERVER_TINT.stroke(), 2.0),
-            );
+            widgets.instant(&scroll, marks, at_us, Style::stroke(OBSERVER_TINT.stroke(), 2.0));
         }
         let second = self.world.node(SECOND_OBSERVER).and_then(Node::machine);
         let second = second.and_then(|member| member.peers.get(&self.peer));

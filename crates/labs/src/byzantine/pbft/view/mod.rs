@@ -265,13 +265,10 @@ fn draw_messages(diagram: &mut Diagram<'_>, layout: &Layout<'_>) {
         widgets.arrow(from, to, color);
         widgets.pen().circle(from, 3.0, Style::fill(color));
     }
-    let world = *layout.world;
-    for message in world.messages_in_flight().chain(world.recently_dropped().map(|lost| &lost.message)) {
+    diagram.message_paths(&|message| {
         let arrow = message.body.get().and_then(|body| Arrow::new(message.from, message.to, body));
         // Messages without a column of their own travel beside the nodes, as requests do.
         let beside = Arrow { column: Column::Request, from: message.from, to: message.to, buyer: None };
-        let (from, to) =
-            layout.ends(arrow.filter(|arrow| layout.columns.contains(&arrow.column)).unwrap_or(beside));
-        diagram.message_path(message.id, from, to);
-    }
+        Some(layout.ends(arrow.filter(|arrow| layout.columns.contains(&arrow.column)).unwrap_or(beside)))
+    });
 }

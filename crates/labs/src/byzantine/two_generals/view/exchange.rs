@@ -9,7 +9,6 @@ use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Action;
 
 use super::history::{Fate, Messenger, Round};
-use crate::byzantine::two_generals::World;
 use crate::byzantine::two_generals::strings::{self, setting};
 
 pub(super) fn letter(general: NodeId) -> &'static str {
@@ -30,7 +29,7 @@ fn knowledge(index: u8, depth: u8, lang: Lang) -> String {
     }
 }
 
-pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, round: &Round) {
+pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, round: &Round) {
     let count = diagram.settings().read(setting::ACKNOWLEDGEMENTS) + 1;
     let area = area.centered(area.width, f64::from(count) * 84.0);
     let can_deliver = diagram.options.exercise_verbs.is_some() && diagram.may_suggest("deliver");
@@ -56,12 +55,9 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, area: Rect, world: World<'_>, roun
             let hotspot = Hotspot::new(label, Interaction::Act(vec![Action::Deliver(messenger.id)]));
             diagram.button(None, Rect { x, ..button }, label, true, Some(hotspot));
         }
-        let dropped = world.recently_dropped().map(|dropped| &dropped.message);
-        for message in (*world).messages_in_flight().chain(dropped) {
-            if message.body.get::<Message>().is_some_and(|body| body.position().1 == index) {
-                diagram.message_path(message.id, from, to);
-            }
-        }
+        diagram.message_paths(&|message| {
+            (message.body.get::<Message>()?.position().1 == index).then_some((from, to))
+        });
     }
 }
 

@@ -48,7 +48,7 @@ impl LabView for TwoGeneralsModel {
         for (side, tent) in (0..).zip(tents) {
             draw_general(diagram, tent, side, round);
         }
-        exchange::draw(diagram, area.inset(8.0, 4.0), world, round);
+        exchange::draw(diagram, area.inset(8.0, 4.0), round);
     }
 
     fn message_style(

@@ -1,7 +1,7 @@
 //! The space-time diagram of one exchange, and the sliders for its latencies.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, font};
+use faultscope_framework::lab::diagram::{Chip, Diagram, Lanes, font};
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::clocks::ntp::{LAPTOP, Message, PHONE, SERVER};
@@ -59,22 +59,18 @@ pub(super) fn draw(
         widgets.text(rect.take_top(22.0), &title, font::BODY.bold(), ColorToken::InkSoft);
     }
     let names = rect.take_left(82.0);
-    let lines = rect.inset(0.0, 28.0);
-    for (id, y) in [(SERVER, lines.y), (client, lines.bottom())] {
-        widgets.text(
-            Rect { y: y - 9.0, height: 18.0, ..names },
-            name(id).get(lang),
-            font::BODY.bold(),
-            ColorToken::Ink,
-        );
-        widgets.arrow(Point::new(lines.x, y), Point::new(lines.right(), y), tint(id).stroke());
+    let lanes = Lanes::arrows(rect.inset(0.0, 28.0), 2, (0.0, 0.0));
+    for (index, id) in [SERVER, client].into_iter().enumerate() {
+        let cell = Rect { y: lanes.lane(index).y - 9.0, height: 18.0, ..names };
+        widgets.text(cell, name(id).get(lang), font::BODY.bold(), ColorToken::Ink);
+        widgets.lane(&lanes, index, tint(id).stroke());
     }
     let legs_us =
         [0, 2].map(|start| Some(exchange.stamps[start + 1]?.0.saturating_sub(exchange.stamps[start]?.0)));
     let [request, reply] =
         [0, 1].map(|leg| legs_us[leg].unwrap_or(typical_latencies_us(world, client)[leg]) as f64 + 1.0);
     let apex = (request / (request + reply)).clamp(0.25, 0.75);
-    let span = lines.inset(28.0, 0.0);
+    let span = lanes.plot.inset(28.0, 0.0);
     let points =
         [span.at(0.0, 1.0), span.at(apex - 0.015, 0.0), span.at(apex + 0.015, 0.0), span.at(1.0, 1.0)];
     for (index, stamp) in exchange.stamps.iter().enumerate() {
