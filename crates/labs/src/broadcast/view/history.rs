@@ -4,6 +4,7 @@
 //! always depends causally on its question.
 
 use faultscope_core::NodeId;
+use faultscope_core::collections::PushBounded;
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
 use faultscope_sim::History;
@@ -122,10 +123,7 @@ impl Chat {
         {
             member.unsent_answer = Some(Content::Answer(topic, id));
         }
-        if member.bubbles.len() == MAX_BUBBLES {
-            member.bubbles.remove(0);
-        }
-        member.bubbles.push(bubble);
+        member.bubbles.push_bounded(bubble, MAX_BUBBLES);
     }
 }
 

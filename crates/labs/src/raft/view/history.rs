@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
+use faultscope_core::collections::{PushBounded, VecMap};
 use faultscope_protocol::raft::{
     Command, Entry, LogOperation, MemberSet, Message, Raft, Reply, Role, Server,
 };
@@ -104,10 +104,8 @@ impl RaftHistory {
         let next = self.commits.back().map_or(1, |commit| commit.index + 1);
         for index in next..=server.commit_index {
             let Some(&entry) = server.log.get(index) else { continue };
-            if self.commits.len() == MAX_COMMITS {
-                self.commits.pop_front();
-            }
-            self.commits.push_back(CommittedEntry { index, entry, leader_term: server.current_term });
+            self.commits
+                .push_bounded(CommittedEntry { index, entry, leader_term: server.current_term }, MAX_COMMITS);
         }
     }
 }
