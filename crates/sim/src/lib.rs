@@ -71,7 +71,9 @@ pub use type_erasure::{
     ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
     TypedFactory, WorkloadGate,
 };
-pub use typed_view::{ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld};
+pub use typed_view::{
+    InFlight, ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld,
+};
 pub use world::{ActiveFault, PendingCommand, SentMessage, Step, StepKind, World};
 
 /// The role of a service: a reliable node that the servers use, but that is not under test.

@@ -61,6 +61,16 @@ pub struct TypedEnvelope<'a, T, B> {
     pub body: &'a B,
 }
 
+/// A message in flight with its typed body.
+pub type InFlight<'a, M> = TypedEnvelope<'a, InFlightMessage, M>;
+
+impl<'a, M: 'static> InFlight<'a, M> {
+    /// Returns the message with its body, or `None` if that has another type.
+    pub fn new(envelope: &'a InFlightMessage) -> Option<Self> {
+        Some(Self { envelope, body: envelope.body.get()? })
+    }
+}
+
 impl<T, B> Deref for TypedEnvelope<'_, T, B> {
     type Target = T;
 
@@ -96,10 +106,8 @@ impl<'a, P: Protocol> TypedWorld<'a, P> {
     }
 
     /// Returns the messages in flight.
-    pub fn messages_in_flight(self) -> impl Iterator<Item = TypedEnvelope<'a, InFlightMessage, P::Message>> {
-        self.erased
-            .messages_in_flight()
-            .filter_map(|envelope| Some(TypedEnvelope { envelope, body: envelope.body.get()? }))
+    pub fn messages_in_flight(self) -> impl Iterator<Item = InFlight<'a, P::Message>> {
+        self.erased.messages_in_flight().filter_map(InFlight::new)
     }
 
     /// Returns the commands that await a reply, with their operation ids.

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    FaultKind, InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedRecorder, World,
+    FaultKind, InFlight, InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedRecorder, World,
 };
 use serde_json::{Map, Value};
 
@@ -163,8 +163,8 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
     }
 
     fn message_style(&self, world: &World, message: &InFlightMessage, lang: Lang) -> MessageStyle {
-        let style = |body| self.model.message_style(world.into(), (message.from, message.to), body, lang);
-        message.body.get().map_or_else(MessageStyle::background, style)
+        let style = |sent| self.model.message_style(world.into(), sent, lang);
+        InFlight::new(message).map_or_else(MessageStyle::background, style)
     }
 
     fn controls(&self, world: &World, settings: &Settings) -> Vec<Control> {

@@ -23,7 +23,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Message, REGISTRY, SERVER};
 use faultscope_scene::{ColorToken, Point, Rect, Style};
-use faultscope_sim::Status as NodeStatus;
+use faultscope_sim::{InFlight, Status as NodeStatus};
 use serde_json::{Map, Value};
 
 use self::appearance::{balancer_appearance, counted, server_appearance};
@@ -172,14 +172,8 @@ impl LabView for BalanceModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

@@ -8,7 +8,6 @@ mod layout;
 mod phone;
 mod queue;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
@@ -19,7 +18,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, SEQUENCER};
 use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 
 use self::history::Chat;
 use self::layout::Layout;
@@ -75,14 +74,14 @@ impl LabView for BroadcastModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let text = match message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let text = match sent.body {
             Message::Data { stamp, .. } => label::stamp(stamp).unwrap_or_else(|| "Data".to_owned()),
             Message::Propose { priority, .. } => format!("Propose {}", strings::priority_pair(priority)),
             Message::Agreed { priority, .. } => format!("Agreed {}", strings::priority_pair(priority)),
             Message::Ack { .. } => return MessageStyle::background(),
         };
-        MessageStyle::labeled(text).with_payload(label::chip(message.id()))
+        MessageStyle::labeled(text).with_payload(label::chip(sent.body.id()))
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

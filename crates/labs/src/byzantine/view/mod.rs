@@ -8,7 +8,6 @@ mod situation;
 mod triangle;
 mod verdict;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
@@ -17,6 +16,7 @@ use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::{General, Message};
+use faultscope_sim::InFlight;
 use serde_json::{Map, Value};
 
 use self::history::Attempts;
@@ -64,14 +64,8 @@ impl LabView for GeneralsModel {
         }
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let report = message.report();
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let report = sent.body.report();
         let signature = if report.is_forged { strings::VIEW_FORGED } else { strings::VIEW_SIGNED };
         MessageStyle::labeled(if self.is_signed { signature.get(lang) } else { "" })
             .with_payload(Chip::new(strings::order_name(&report.order, lang), parts::tint(report.order)))

@@ -21,6 +21,7 @@ use faultscope_protocol::commit::{
     TransactionId, Variant, Vote,
 };
 use faultscope_scene::{ColorToken, Rect};
+use faultscope_sim::InFlight;
 use serde_json::{Map, Value};
 
 use self::history::{Transfer, TransferHistory, followed_client};
@@ -246,13 +247,8 @@ impl LabView for CommitModel {
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
     /// not follow are drawn as background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let style = MessageStyle::labeled(strings::message(message, false));
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);

@@ -18,7 +18,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
-use faultscope_sim::{Action, Status};
+use faultscope_sim::{Action, InFlight, Status};
 
 use self::history::{OBSERVER, Observations};
 use super::model::DetectorModel;
@@ -61,13 +61,8 @@ impl LabView for DetectorModel {
     }
 
     /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let (from, to, message) = (sent.from, sent.to, sent.body);
         let style = MessageStyle::labeled(strings::message(message, false));
         if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
             return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };

@@ -20,7 +20,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
 use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{Action, Status};
+use faultscope_sim::{Action, InFlight, Status};
 use serde_json::{Map, Value};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
@@ -108,18 +108,15 @@ impl LabView for ElectionModel {
     }
 
     /// Styles a message. An id or number has the colour of its owner.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, _): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let named = MessageStyle::labeled(faultscope_core::Message::name(message));
         let owned = |label: String, owner: NodeId| Chip::new(label, own_tint(world, owner));
         match *message {
             // Every node broadcasts at once, so labels would cover the columns.
-            Message::Number { value } => MessageStyle::default().with_payload(owned(value.to_string(), from)),
+            Message::Number { value } => {
+                MessageStyle::default().with_payload(owned(value.to_string(), sent.from))
+            }
             Message::Election { id, .. }
                 if world.params().is_some_and(|params| params.variant == Algorithm::Ring) =>
             {

@@ -20,7 +20,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 use serde_json::{Map, Value};
 
 use self::appearance::site_name;
@@ -112,26 +112,21 @@ impl LabView for FailoverModel {
     }
 
     /// Styles a message. Heartbeats and the sites' routine exchanges with the witness are background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let named = MessageStyle::labeled(faultscope_core::Message::name(message));
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let to = sent.to;
+        let named = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let epoch_at =
             |site: NodeId| world.node(site).and_then(query::site_of).map_or(0, |site| site.view.epoch);
         let site_chip = |site: NodeId, tint: Tint| Chip::new(site_name(site, lang), tint);
-        match *message {
-            Message::Lookup if from.is_client() => MessageStyle::labeled("DNS?"),
+        match *sent.body {
+            Message::Lookup if sent.from.is_client() => MessageStyle::labeled("DNS?"),
             Message::Address { site } => {
                 MessageStyle::labeled("DNS").with_payload(site_chip(site, Tint::Neutral))
             }
             Message::Write { write } => named.with_payload(order_chip(write, epoch_at(to)).pending_if(true)),
             Message::Written { write } => {
-                MessageStyle::labeled("OK").with_payload(order_chip(write, epoch_at(from)))
+                MessageStyle::labeled("OK").with_payload(order_chip(write, epoch_at(sent.from)))
             }
             Message::Replicate { ref records, .. } => match records.last() {
                 Some(last) => MessageStyle::default().with_payload(Chip::new(

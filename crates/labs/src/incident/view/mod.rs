@@ -11,7 +11,6 @@ mod layout;
 mod messages;
 mod panels;
 
-use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::control::Control;
@@ -24,7 +23,7 @@ use faultscope_protocol::incident::{
     BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 use serde_json::{Map, Value};
 
 use self::appearance::{host_status, is_paged, monitor_status, role};
@@ -133,14 +132,8 @@ impl LabView for IncidentModel {
         draw_streams(params, history, diagram, if layout.is_landscape { 26.0 } else { 16.0 });
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

@@ -24,7 +24,7 @@ use faultscope_protocol::lock::{
     Variant,
 };
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
-use faultscope_sim::{Action, Status};
+use faultscope_sim::{Action, InFlight, Status};
 
 use self::appearance::{
     activity, brief_activity, client_appearance, client_tint, padlock_appearance, resource_appearance,
@@ -134,13 +134,8 @@ impl LabView for LockModel {
     }
 
     /// Styles a message. A token or owner has the colour of its client.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let message = sent.body;
         let with_token = |label: String, owner: LockAttemptId, token: Option<u64>| MessageStyle {
             payload: token
                 .map(|token| Chip::new(strings::token_label(token, lang), client_tint(owner.client))),
@@ -170,7 +165,7 @@ impl LabView for LockModel {
                 MessageStyle::background()
             }
             Message::Service(ref message) if self.protocol == Variant::Chubby => {
-                chubby::message_style(world, ends, message, lang)
+                chubby::message_style(world, (sent.from, sent.to), message, lang)
             }
             Message::Service(ref message) => message_style(message, lang),
             Message::Replicate { lock, .. } => MessageStyle {

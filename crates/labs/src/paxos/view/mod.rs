@@ -14,7 +14,7 @@ use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
 use self::controls::{crash_acceptor, running};
@@ -84,16 +84,10 @@ impl LabView for PaxosModel {
     }
 
     /// Styles a message with its name and the value that it carries or, if it has none, its ballot.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
-        let is_for_learner = matches!(world.node(to).and_then(Node::machine), Some(Paxos::Learner(_)));
-        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
-        match *message {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let is_for_learner = matches!(world.node(sent.to).and_then(Node::machine), Some(Paxos::Learner(_)));
+        let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
+        match *sent.body {
             Message::Promise { accepted: Some(vote), .. } => name.with_payload(vote_chip(vote)),
             Message::Prepare { ballot, .. }
             | Message::Promise { ballot, .. }

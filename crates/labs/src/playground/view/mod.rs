@@ -15,7 +15,7 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 use serde_json::{Map, Value};
 
 pub(super) use self::failure_trace::trace_failure;
@@ -87,15 +87,15 @@ impl LabView for ChallengeModel {
     }
 
     /// Labels a message with its type, and with its first short field as the payload.
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let body: Value = serde_json::from_str(&message.json).unwrap_or_default();
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let body: Value = serde_json::from_str(&sent.body.json).unwrap_or_default();
         let is_data =
             |(key, _): &(&String, &Value)| !["type", "msg_id", "in_reply_to"].contains(&key.as_str());
         let field = body
             .as_object()
             .and_then(|fields| fields.iter().find(is_data))
             .map(|(key, value)| format!("{key}={value}"));
-        let style = MessageStyle::labeled(abbreviate(message.name(), 20));
+        let style = MessageStyle::labeled(abbreviate(sent.body.name(), 20));
         match field.filter(|text| text.chars().count() <= MAX_PAYLOAD_CHARS) {
             Some(text) => style.with_payload(Chip::new(text, Tint::Neutral)),
             None => style,

@@ -22,7 +22,7 @@ use faultscope_protocol::queue::{
     Stable, TopicPartition,
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect};
-use faultscope_sim::{ArmedTimer, Status};
+use faultscope_sim::{ArmedTimer, InFlight, Status};
 
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;
@@ -105,15 +105,9 @@ impl LabView for QueueModel {
         route_messages(world, diagram, &regions.brokers, is_wide);
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = MessageStyle::labeled;
-        match message {
+        match sent.body {
             Message::Produce { partition, record, .. } => {
                 labeled("Produce").with_payload(record_chip(*partition, record))
             }

@@ -16,6 +16,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};
 use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+use faultscope_sim::InFlight;
 
 use self::appearance::{client_appearance, replica_appearance};
 use self::history::{QuorumHistory, QuorumSet};
@@ -92,13 +93,8 @@ impl LabView for QuorumModel {
     }
 
     /// Styles a message. A write's version query and routine anti-entropy are drawn as background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let (from, to) = (sent.from, sent.to);
         let is_read = |op: u64| match world
             .node(if from.is_client() { from } else { to })
             .and_then(Node::machine)
@@ -109,7 +105,7 @@ impl LabView for QuorumModel {
             }
             _ => false,
         };
-        let name = MessageStyle::labeled(faultscope_core::Message::name(message));
+        let name = MessageStyle::labeled(faultscope_core::Message::name(sent.body));
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let carrying = |style: MessageStyle, records: &Records| {
             let mut chip = value_chip(records);
@@ -120,7 +116,7 @@ impl LabView for QuorumModel {
             style.with_payload(chip)
         };
         let has_tree = world.params().is_some_and(|params| params.keys >= MIN_TREE_KEYS);
-        match message {
+        match sent.body {
             Message::Get { op, .. } | Message::Found { op, .. } if !is_read(*op) => {
                 MessageStyle::background()
             }

@@ -4,18 +4,14 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 
 use super::log::entry_chip;
 use crate::raft::strings::{self, format_op_short};
 use crate::raft::{Node, World};
 
-pub(super) fn style(
-    world: World<'_>,
-    (from, to): (NodeId, NodeId),
-    message: &Message,
-    lang: Lang,
-) -> MessageStyle {
+pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+    let (from, to, message) = (sent.from, sent.to, sent.body);
     let recipient = world.node(to).and_then(Node::machine).and_then(Raft::as_server);
     let is_from_rival = |term: u64| {
         let sender = world.node(from).and_then(Node::machine).and_then(Raft::as_server);

@@ -22,6 +22,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
+use faultscope_sim::InFlight;
 use serde_json::{Map, json};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
@@ -100,14 +101,8 @@ impl LabView for RaftModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        ends: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        messages::style(world, ends, message, lang)
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        messages::style(world, sent, lang)
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

@@ -6,7 +6,6 @@ mod history;
 mod money;
 mod timelines;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
@@ -15,7 +14,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
 use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 use serde_json::{Map, Value};
 
 use self::history::{Remark, Timelines};
@@ -142,16 +141,10 @@ impl LabView for RecoveryModel {
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let money = |amount| Chip::new(dollars(amount), MONEY);
-        match *message {
+        match *sent.body {
             Message::Order { order: Order::Transfer { amount, .. }, .. } => {
                 labeled(strings::TRANSFER_REQUEST).with_payload(money(amount))
             }
@@ -160,7 +153,7 @@ impl LabView for RecoveryModel {
             }
             Message::Answer { is_done: false, .. } => labeled(strings::REJECTED),
             Message::Answer { number, .. } => {
-                let order = match world.node(to).and_then(Node::machine) {
+                let order = match world.node(sent.to).and_then(Node::machine) {
                     Some(RecoveryNode::Client(client)) if client.orders == number => client.queue.front(),
                     _ => None,
                 };

@@ -20,7 +20,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
@@ -89,16 +89,10 @@ impl LabView for ReplicationModel {
         draw_servers(world, history, diagram, area);
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
         let with_write = |text, write| labeled(text).with_payload(write_chip(world, write));
-        match message {
+        match sent.body {
             Message::Write { write } => with_write(strings::WRITE, Some(*write)),
             Message::Written { is_local: true, .. } => labeled(strings::CANCELLED),
             Message::Written { .. } => labeled(strings::ACK),
@@ -110,7 +104,7 @@ impl LabView for ReplicationModel {
             Message::Row { write, .. } => with_write(strings::READ, *write),
             Message::Replicate { records, .. } | Message::Copy { records, .. } if !records.is_empty() => {
                 let text =
-                    if matches!(message, Message::Copy { .. }) { strings::SNAPSHOT.get(lang) } else { "" };
+                    if matches!(sent.body, Message::Copy { .. }) { strings::SNAPSHOT.get(lang) } else { "" };
                 let epoch = records.last().map_or(0, |record| record.epoch);
                 MessageStyle::labeled(text)
                     .with_payload(Chip::new(strings::format_batch(records), Tint::Epoch(epoch.into())))
@@ -127,7 +121,7 @@ impl LabView for ReplicationModel {
             }
             Message::Promote { .. } => labeled(strings::PROMOTE),
             Message::Pull => MessageStyle { is_background: true, ..labeled(strings::ASK_SNAPSHOT) },
-            &Message::Follow { epoch, primary } => announcement_style(world, to, epoch, primary, lang),
+            &Message::Follow { epoch, primary } => announcement_style(world, sent.to, epoch, primary, lang),
             _ => MessageStyle::background(),
         }
     }

@@ -18,6 +18,7 @@ use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
+use faultscope_sim::InFlight;
 use serde_json::{Map, Value};
 
 use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
@@ -156,22 +157,16 @@ impl LabView for SagaModel {
         summary
     }
 
-    /// Labels a message with its action and the change that it makes to the balance of the service `to`.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let order = message.order();
-        let amount = world.params().map_or(0, |params| params.amount(order, to));
+    /// Labels a message with its action and the change that it makes to the balance of its recipient.
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let order = sent.body.order();
+        let amount = world.params().map_or(0, |params| params.amount(order, sent.to));
         let with_amount = |label: &str, amount, tint| {
             MessageStyle::labeled(label).with_payload(Chip::new(signed_dollars(amount), tint))
         };
-        let action = |amount: i32| steps::action_labels(to == PAYMENT_SERVICE, amount).1.get(lang);
+        let action = |amount: i32| steps::action_labels(sent.to == PAYMENT_SERVICE, amount).1.get(lang);
         let bare = |label: &str, tint| MessageStyle::default().with_payload(Chip::new(label, tint));
-        match message {
+        match sent.body {
             // A traveller repeats the request until the order ends, which changes nothing.
             Message::Begin { .. } if query::is_open(world, order) => MessageStyle::background(),
             Message::Ended { is_done: true, .. } if query::is_open(world, order) => {

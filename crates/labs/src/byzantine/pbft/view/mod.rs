@@ -18,7 +18,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
 use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Action, Status};
+use faultscope_sim::{Action, InFlight, Status};
 use serde_json::{Map, Value};
 
 use self::history::{Arrow, Column, Rounds};
@@ -88,15 +88,10 @@ impl LabView for PbftModel {
         draw_messages(diagram, &layout);
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (from, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
-        let Some(Arrow { buyer, .. }) =
-            Arrow::new(from, to, message).filter(|_| !is_secondary(world, (from, to), message))
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let message = sent.body;
+        let Some(Arrow { buyer, .. }) = Arrow::new(sent.from, sent.to, message)
+            .filter(|_| !is_secondary(world, (sent.from, sent.to), message))
         else {
             return MessageStyle::background();
         };

@@ -13,7 +13,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
 use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 
 use self::history::{Fate, Round};
 use super::model::TwoGeneralsModel;
@@ -51,14 +51,8 @@ impl LabView for TwoGeneralsModel {
         exchange::draw(diagram, area.inset(8.0, 4.0), round);
     }
 
-    fn message_style(
-        &self,
-        _: World<'_>,
-        _: (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        MessageStyle::labeled(exchange::message_name(message.position().1, lang))
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        MessageStyle::labeled(exchange::message_name(sent.body.position().1, lang))
     }
 
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {

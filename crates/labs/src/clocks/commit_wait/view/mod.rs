@@ -6,7 +6,6 @@ mod history;
 mod replay;
 mod timelines;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
@@ -16,6 +15,7 @@ use faultscope_framework::lab::schema::{SettingKey, Settings};
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
+use faultscope_sim::InFlight;
 use serde_json::{Map, Value, json};
 
 use self::history::Exchange;
@@ -80,7 +80,7 @@ impl LabView for CommitWaitModel {
         );
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), _: &Message, lang: Lang) -> MessageStyle {
+    fn message_style(&self, _: World<'_>, _: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         MessageStyle::labeled(strings::SEEN.get(lang))
     }
 

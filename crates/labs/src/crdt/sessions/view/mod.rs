@@ -4,7 +4,6 @@ mod fields;
 mod history;
 mod nodes;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
@@ -14,7 +13,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
 use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::Action;
+use faultscope_sim::{Action, InFlight};
 
 use self::history::Recent;
 use super::model::{GUARANTEE_IDS, SessionsModel};
@@ -71,9 +70,9 @@ impl LabView for SessionsModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(message, false));
-        match message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        match sent.body {
             Message::Write { write, .. } | Message::Replicate { write } => {
                 style.with_payload(nodes::version_chip(write.key, write.version))
             }

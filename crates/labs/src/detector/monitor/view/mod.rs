@@ -15,7 +15,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, MonitoringNode, SHOP, SpanStatus};
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 
 use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
 use self::fields::state;
@@ -105,14 +105,8 @@ impl LabView for MonitorModel {
 
     /// Labels pages, and updates that carry an alert which is new to the notifier. Refreshes, calls and scrapes are
     /// background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
-        let known = match machine(world, to) {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
+        let known = match machine(world, sent.to) {
             Some(MonitoringNode::Notifier(notifier)) => &notifier.firing[..],
             Some(MonitoringNode::OnCall(on_call)) => &on_call.firing[..],
             _ => &[],
@@ -121,8 +115,8 @@ impl LabView for MonitorModel {
             firing.iter().find(|alert| !known.contains(alert)).map(|alert| alert_chip(*alert, lang))
         };
         let labeled =
-            |payload| MessageStyle { payload, ..MessageStyle::labeled(strings::message(message, false)) };
-        match message {
+            |payload| MessageStyle { payload, ..MessageStyle::labeled(strings::message(sent.body, false)) };
+        match sent.body {
             Message::Page { firing, is_watched, .. } => labeled(news(firing).or_else(|| {
                 (*is_watched && firing.len() < known.len())
                     .then(|| Chip::new(strings::RESOLVED.get(lang), Tint::Ok))

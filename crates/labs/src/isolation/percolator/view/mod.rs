@@ -5,7 +5,6 @@ mod fields;
 mod history;
 mod row;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, font};
@@ -15,6 +14,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
+use faultscope_sim::InFlight;
 use serde_json::{Map, Value};
 
 use self::history::Recent;
@@ -79,9 +79,9 @@ impl LabView for PercolatorModel {
         }
     }
 
-    fn message_style(&self, _: World<'_>, _: (NodeId, NodeId), message: &Message, _: Lang) -> MessageStyle {
-        let style = MessageStyle::labeled(strings::message(message, false));
-        match *message {
+    fn message_style(&self, _: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let style = MessageStyle::labeled(strings::message(sent.body, false));
+        match *sent.body {
             Message::Value { balance, .. } => style.with_payload(row::balance_chip(balance)),
             Message::Prewrite { balance, .. } => {
                 style.with_payload(row::balance_chip(balance).pending_if(true))

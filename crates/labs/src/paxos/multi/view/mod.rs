@@ -13,6 +13,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Message, MultiPaxosNode, Phase, Vote};
 use faultscope_protocol::paxos::{Ballot, PROPOSER};
+use faultscope_sim::InFlight;
 
 use self::appearance::{acceptor_appearance, crashed_appearance, proposer_appearance, with_log};
 use self::history::MultiPaxosHistory;
@@ -76,14 +77,9 @@ impl LabView for MultiPaxosModel {
     }
 
     /// Styles a message with its name and its ballot or entry. Heartbeats and catch-up are background traffic.
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        _: Lang,
-    ) -> MessageStyle {
-        let recipient = world.node(to).and_then(Node::machine);
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, _: Lang) -> MessageStyle {
+        let message = sent.body;
+        let recipient = world.node(sent.to).and_then(Node::machine);
         let name = MessageStyle::labeled(faultscope_core::Message::name(message));
         match *message {
             Message::Promise { ref accepted, .. } if !accepted.is_empty() => {

@@ -17,7 +17,7 @@ use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
 use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::Status;
+use faultscope_sim::{InFlight, Status};
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
@@ -111,22 +111,17 @@ impl LabView for WorkQueueModel {
         }
     }
 
-    fn message_style(
-        &self,
-        world: World<'_>,
-        (_, to): (NodeId, NodeId),
-        message: &Message,
-        lang: Lang,
-    ) -> MessageStyle {
+    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
         let labeled = |text: LocalizedText| MessageStyle::labeled(text.get(lang));
-        match *message {
+        match *sent.body {
             Message::Publish { value, .. } => {
                 labeled(strings::PUBLISH).with_payload(Chip::new(value.to_string(), Tint::Neutral))
             }
-            Message::Deliver { place, value, times, .. } => match world.node(to).and_then(Node::machine) {
+            Message::Deliver { place, value, times, .. } => match world.node(sent.to).and_then(Node::machine)
+            {
                 Some(WorkQueueNode::Worker(worker)) if worker.held.iter().all(|it| it.0 != place) => {
                     labeled(if times > 1 { strings::REDELIVER } else { strings::DELIVER })
-                        .with_payload(Chip::new(value.to_string(), worker_tint(to)))
+                        .with_payload(Chip::new(value.to_string(), worker_tint(sent.to)))
                 }
                 // A retransmission changes nothing at a worker that is down or has the message.
                 _ => MessageStyle::background(),
