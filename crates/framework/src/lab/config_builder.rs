@@ -223,6 +223,11 @@ pub fn trial_run(
     Run::new(config.into(), actions)
 }
 
+/// Schedules `action` at a virtual time, in microseconds.
+pub const fn at(at_us: u64, action: Action) -> ScheduledAction {
+    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
+}
+
 /// Schedules `action` at time 0, `index` steps after all nodes have booted.
 pub fn after_boots(servers: u64, index: u32, action: Action) -> ScheduledAction {
     ScheduledAction { time: ActionTime { at_us: 0, after_steps: servers as u32 + index }, action }

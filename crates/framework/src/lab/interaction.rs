@@ -29,7 +29,7 @@ pub enum Interaction {
 impl Interaction {
     /// Creates the interaction that sends a command, written as in a link without its node: `send.n2`.
     pub fn command(node: NodeId, command: &str) -> Self {
-        Self::Act(vec![Action::Command { node, tokens: command.split('.').map(str::to_owned).collect() }])
+        Self::Act(vec![Action::command(node, command)])
     }
 }
 

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -10,7 +10,7 @@ use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::{Preset, SettingKey, Settings, engine};
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Action, ActionTime, NodeAction, Run, ScheduledAction};
+use faultscope_sim::{Action, NodeAction, Run};
 use strings::{experiment, setting};
 
 use super::model::FailoverModel;
@@ -108,8 +108,7 @@ fn outage_trial(phases_us: [u64; 4], seed: u64, phase: usize) -> TrialSample {
     // Vary both the age of the cached address and the phase of the heartbeats.
     let crash_us = spread_time_us(seed, SECOND_US, phases_us[3] + HEARTBEAT_US);
     let crash = Action::Zone { zone: 0, node_action: NodeAction::Crash };
-    let actions =
-        vec![ScheduledAction { time: ActionTime { at_us: crash_us, after_steps: 0 }, action: crash }];
+    let actions = vec![at(crash_us, crash)];
     let mut run = trial_run(&WITH_WITNESS, &overrides, seed, actions);
     // The times of the crash, detection, decision, service start and first acknowledged write.
     let mut milestones = vec![crash_us];
@@ -143,7 +142,7 @@ fn run_with_site_latency(
     let slow_link = |from: NodeId, to: NodeId| {
         let action =
             Action::parse(&format!("latency.{from}-{to}.{site_latency_us}-{site_latency_us}")).ok()?;
-        Some(ScheduledAction { time: ActionTime { at_us: 1_000, after_steps: 0 }, action })
+        Some(at(1_000, action))
     };
     let [first, second] = SITES;
     let actions = [slow_link(first, second), slow_link(second, first)].into_iter().flatten().collect();

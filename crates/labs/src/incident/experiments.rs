@@ -1,14 +1,14 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::without;
 use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, NodeAction, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom, NodeAction};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -27,10 +27,6 @@ fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
         statistic: Statistic::Mean,
         reference: Some(ReferenceValue { value, source: strings::FORMULA }),
     }]
-}
-
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
 }
 
 /// Measures the fraction of successful requests while hosts fail and recover, independently or together.
@@ -78,7 +74,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
     } else {
         let placement = Params { shops: replicas, stocks: 1, ..Params::default() }.initial_placement();
         let shops = placement.iter().filter(|(_, job)| job.service == Service::Shop).map(|(host, _)| *host);
-        shops.map(|node| (Action::Restart(node), Action::Crash { node, keep: 0 })).collect()
+        shops.map(|node| (Action::Restart(node), Action::crash(node))).collect()
     };
     let mut actions = Vec::new();
     for (domain, (restart, crash)) in failure_domains.into_iter().enumerate() {
@@ -93,7 +89,7 @@ fn availability_trial(seed: u64, replicas: u32, uptime_percent: u64, is_correlat
             actions.push(at(now_us, if is_up { restart.clone() } else { crash.clone() }));
         }
     }
-    let buy = Action::Command { node: NodeId::client(1), tokens: vec!["buy".to_owned()] };
+    let buy = Action::command(NodeId::client(1), "buy");
     // Skip the first cycles, which are biased by the initial state.
     actions.extend(
         (3 * CYCLE_US / PROBE_INTERVAL_US..TRIAL_US / PROBE_INTERVAL_US)
@@ -156,7 +152,7 @@ fn stage_trial([check_us, hold, start_us]: [u64; 3], seed: u64, stage_index: usi
     ];
     // Spread the crash evenly over the check interval, even with few seeds.
     let crash_us = 5 * check_us + seed % 1_000 * 618 % 1_000 * check_us / 1_000;
-    let crash = Action::Crash { node: NodeId::server(3), keep: 0 };
+    let crash = Action::crash(NodeId::server(3));
     let mut run = trial_run(&COMPLETE, &overrides, seed, vec![at(crash_us, crash)]);
     let mut milestones = vec![crash_us];
     run.play_with_observer(crash_us + (2 * hold + 9) * check_us + 3 * start_us, u64::MAX, |_, step| {

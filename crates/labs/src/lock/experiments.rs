@@ -1,7 +1,7 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -60,18 +60,6 @@ const ACQUIRE_US: u64 = 2 * SECOND_US;
 const LEADER_CRASH_DELAY_US: u64 = 8 * SECOND_US;
 const TRIAL_TIMEOUT_US: u64 = 60 * SECOND_US;
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
-const fn crash(node: NodeId) -> Action {
-    Action::Crash { node, keep: 0 }
-}
-
-fn command_action(node: NodeId, command: &str) -> Action {
-    Action::Command { node, tokens: vec![command.to_owned()] }
-}
-
 /// Measures the time for a crashed holder's lock to pass to another client.
 pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec::new, session_series);
 
@@ -113,12 +101,12 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Tri
     let crash_us = acquire_us + 50_000;
     let mut actions = vec![
         at(10_000, Action::Fire { node: leader, index: 0 }),
-        at(acquire_us, command_action(holder, "increment")),
-        at(crash_us, crash(holder)),
-        at(crash_us, command_action(next, "increment")),
+        at(acquire_us, Action::command(holder, "increment")),
+        at(crash_us, Action::crash(holder)),
+        at(crash_us, Action::command(next, "increment")),
     ];
     if leader_crashes {
-        actions.push(at(crash_us + LEADER_CRASH_DELAY_US, crash(leader)));
+        actions.push(at(crash_us + LEADER_CRASH_DELAY_US, Action::crash(leader)));
     }
     let mut run = trial_run(&ZNODE, &product.overrides(), seed, actions);
     let mut acquired_us = None;
@@ -163,10 +151,10 @@ fn holders_after_failover(seed: u64, ahead_us: i64) -> TrialSample {
     let [first, second] = [1, 2].map(NodeId::client);
     let actions = vec![
         at(10_000, Action::StepClock { node: replica, by_us: ahead_us }),
-        at(SECOND_US, command_action(first, "increment")),
-        at(2 * SECOND_US, crash(master)),
-        at(2 * SECOND_US, command_action(replica, "promote")),
-        at(2 * SECOND_US, command_action(second, "increment")),
+        at(SECOND_US, Action::command(first, "increment")),
+        at(2 * SECOND_US, Action::crash(master)),
+        at(2 * SECOND_US, Action::command(replica, "promote")),
+        at(2 * SECOND_US, Action::command(second, "increment")),
     ];
     let mut run = trial_run(&TTL, &REDIS.overrides(), seed, actions);
     run.play_until(4 * SECOND_US, u64::MAX);

@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -88,13 +88,8 @@ fn run_with(
     Some(trial_run(*variant, &[&product.overrides(), overrides].concat(), seed, actions))
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 fn publish(count: u64) -> Action {
-    let tokens = ["publish", "1", &count.to_string()].map(str::to_owned).to_vec();
-    Action::Command { node: NodeId::client(1), tokens }
+    Action::command(NodeId::client(1), &format!("publish.1.{count}"))
 }
 
 const BROKER: NodeId = NodeId::server(1);
@@ -147,7 +142,7 @@ fn count_events(
     let worker = NodeId::server(2);
     let mut actions = vec![at(WORK_US, publish(if crashes { prefetch * 2 } else { prefetch }))];
     if crashes {
-        actions.push(at(WORK_US * 9 / 2 + 6_000, Action::Crash { node: worker, keep: 0 }));
+        actions.push(at(WORK_US * 9 / 2 + 6_000, Action::crash(worker)));
         actions.push(at(SPAN_US / 2, Action::Restart(worker)));
     }
     let Some(mut run) =
@@ -221,7 +216,7 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
 fn surviving_messages(product: &ProductPreset, seconds: u64, idle_us: u64, seed: u64) -> TrialSample {
     let killed_us =
         seconds * 1_000_000 + idle_us - KeyedRandom::new(seed, "crash", 0, 0).in_range(&(0..100_000));
-    let crash = at(killed_us, Action::Crash { node: BROKER, keep: 0 });
+    let crash = at(killed_us, Action::crash(BROKER));
     // Each command publishes two messages, and the next one comes after 10 ms.
     let commands = seconds * 100;
     let Some(mut run) =
@@ -259,7 +254,7 @@ fn surviving_ids(workers: u16, seed: u64) -> TrialSample {
     let actions = vec![
         at(10_000, publish(COUNT)),
         at(10_001, Action::Partition { from: vec![BROKER], to: vec![NodeId::client(1)], one_way: true }),
-        at(RESTART_US, Action::Crash { node: BROKER, keep: 0 }),
+        at(RESTART_US, Action::crash(BROKER)),
         at(RESTART_US + 1_000, Action::Restart(BROKER)),
     ];
     let overrides = [

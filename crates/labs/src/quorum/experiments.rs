@@ -96,7 +96,7 @@ impl WriteThenRead {
         if await_reply(&mut run, c1).is_none() {
             return TrialSample::Discarded;
         }
-        run.apply_action(run.head().world.now_us() + after_us, command_action(c2, "read.1"));
+        run.apply_action(run.head().world.now_us() + after_us, Action::command(c2, "read.1"));
         match await_reply(&mut run, c2) {
             Some(Reply::Value { records, .. }) => TrialSample::Value(f64::from(u8::from(records.is_empty()))),
             _ => TrialSample::Discarded,
@@ -125,15 +125,11 @@ impl WriteThenRead {
                 Latency { distribution: LatencyDistribution::Exponential, range_us: 0..self.mean_us };
             Action::Latency { links, latency }
         };
-        let actions = (1..=self.replicas).map(slow).chain([command_action(writer, "write.1.7")]);
+        let actions = (1..=self.replicas).map(slow).chain([Action::command(writer, "write.1.7")]);
         let nodes = self.replicas + 2;
         let scheduled = actions.zip(0..).map(|(action, index)| after_boots(nodes, index, action));
         trial_run(&STRICT, &set, seed, scheduled.collect())
     }
-}
-
-fn command_action(node: NodeId, command: &str) -> Action {
-    Action::Command { node, tokens: command.split('.').map(str::to_owned).collect() }
 }
 
 /// Runs until `client` gets a reply. Returns `None` if its operation fails.

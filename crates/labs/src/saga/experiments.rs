@@ -49,7 +49,7 @@ fn latency_series(sellers: u64, id: &'static str, delays: u64) -> TrialSeries {
                 engine::LATENCY_US.preset((DELAY_US, DELAY_US)),
                 engine::DISK_US.preset((0, 0)),
             ];
-            let book = Action::Command { node: NodeId::client(1), tokens: vec!["book".to_owned()] };
+            let book = Action::command(NodeId::client(1), "book");
             let mut run = trial_run(variant, &overrides, seed, vec![after_boots(sellers + 3, 0, book)]);
             let mut replied_us = None;
             run.play_with_observer(1_000_000, u64::MAX, |_, step| {

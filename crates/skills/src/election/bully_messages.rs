@@ -21,7 +21,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let (down, live): (Vec<_>, Vec<_>) = nodes.iter().partition(|&&id| id == leader || generator.one_in(3));
     let starter = generator.choose(&live[live.len().saturating_sub(5)..live.len().saturating_sub(2)])?;
     simulation.run_for(LATENCY_US)?;
-    down.iter().try_for_each(|&node| simulation.act(Action::Crash { node, keep: 0 }))?;
+    down.iter().try_for_each(|&node| simulation.act(Action::crash(node)))?;
 
     let start = simulation.position();
     simulation.act(Action::Fire { node: starter, index: 0 })?;

@@ -65,7 +65,7 @@ impl Instance {
         let (node, _) = self.prepare(acceptors)?;
         self.connect(node, &acceptors[..reach])?;
         self.simulation.run_for(2 * LATENCY_US)?;
-        self.simulation.act(Action::Crash { node, keep: 0 })?;
+        self.simulation.act(Action::crash(node))?;
         self.simulation.act(Action::Restart(node))?;
         self.simulation.act(Action::Heal)
     }

@@ -135,7 +135,7 @@ impl Cluster {
 
     /// Crashes a server and restarts it as a follower.
     pub(super) fn reboot(&mut self, node: NodeId) -> Result<(), Rejection> {
-        self.simulation.act(Action::Crash { node, keep: 0 })?;
+        self.simulation.act(Action::crash(node))?;
         self.simulation.act(Action::Restart(node))
     }
 }

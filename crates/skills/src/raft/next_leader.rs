@@ -22,7 +22,7 @@ fn propose(generator: &mut Generator) -> Result<Question, Rejection> {
     let mut servers = shuffled_servers(generator);
     let (down, live) = servers.split_at_mut([0, 0, 0, 1, 1, 1, 2][generator.case(7) as usize]);
     require(generator.case(3) != 0 || lengths_mislead(&cluster, live))?;
-    down.iter().try_for_each(|&node| cluster.simulation.act(Action::Crash { node, keep: 0 }))?;
+    down.iter().try_for_each(|&node| cluster.simulation.act(Action::crash(node)))?;
 
     let (mut rows, mut choices) = (Vec::new(), Vec::new());
     for id in SERVERS {

@@ -1,6 +1,7 @@
 //! The cost of a faulty server that passes health checks because it fails fast or flaps.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::config_builder::at;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -11,7 +12,7 @@ use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::{experiment, setting};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};
-use super::{at, command, crash, mean_with_reference, request_counts, set_load, strings};
+use super::{crash, mean_with_reference, request_counts, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -76,8 +77,10 @@ fn fail_fast_trial(seed: u64, product: ProductPreset, latency_ms: u64) -> TrialS
         lab_setting::CONNECT_TIMEOUT_US.preset(1_000_000),
         lab_setting::SERVER_TIMEOUT_US.preset(1_000_000),
     ];
-    let actions =
-        vec![at(50_000, command(NodeId::server(3), "answer errors")), at(100_000, set_load("users", 30))];
+    let actions = vec![
+        at(50_000, Action::command(NodeId::server(3), "answer.errors")),
+        at(100_000, set_load("users", 30)),
+    ];
     failure_rate(&mut run_from_preset(product, &overrides, seed, actions), 500_000, 1_300_000)
 }
 

@@ -1,6 +1,7 @@
 //! The time to detect a faulty server, by kind of fault and kind of health check.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::config_builder::at;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -12,7 +13,7 @@ use strings::{experiment, setting};
 
 use super::bad_server::flapping_run;
 use super::products::{HAPROXY, HTTP_CHECK, TCP_CHECK, run_from_preset};
-use super::{at, command, crash, mean_with_reference, set_load, strings};
+use super::{crash, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 
@@ -127,7 +128,7 @@ fn never_seen_trial(seed: u64, fall: u64) -> TrialSample {
 
 /// Measures detection of a hung process on a live host.
 fn hang_trial(seed: u64, product: ProductPreset, fall: u64, rate: u64) -> TrialSample {
-    let hang = command(NodeId::server(3), "answer never");
+    let hang = Action::command(NodeId::server(3), "answer.never");
     trial(seed, product, fall, hang, vec![at(1_000_000, set_load("rate", rate))])
 }
 

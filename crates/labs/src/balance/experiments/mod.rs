@@ -9,7 +9,7 @@ mod products;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
     TrialSeries,
@@ -17,7 +17,7 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings, engine};
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::{experiment, setting};
 
 use self::products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};
@@ -175,21 +175,13 @@ fn with_base_settings(overrides: &[Preset]) -> Vec<Preset> {
     [&base, overrides].concat()
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
 fn crash(server: u16) -> Action {
-    Action::Crash { node: NodeId::server(server), keep: 0 }
-}
-
-fn command(node: NodeId, text: &str) -> Action {
-    Action::Command { node, tokens: text.split(' ').map(str::to_owned).collect() }
+    Action::crash(NodeId::server(server))
 }
 
 /// Returns the command that sets the single client's user count or request rate.
 fn set_load(kind: &str, count: u64) -> Action {
-    command(NodeId::client(1), &format!("{kind} {count}"))
+    Action::command(NodeId::client(1), &format!("{kind}.{count}"))
 }
 
 /// Measures failed requests when one of three servers crashes, under HAProxy and nginx settings.

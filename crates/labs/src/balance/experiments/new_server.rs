@@ -1,6 +1,7 @@
 //! The burst of consecutive requests that a recovered server receives.
 
 use faultscope_core::NodeId;
+use faultscope_framework::lab::config_builder::at;
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -11,7 +12,7 @@ use faultscope_sim::{Action, KeyedRandom};
 use strings::{experiment, setting};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};
-use super::{at, crash, mean_with_reference, set_load, strings};
+use super::{crash, mean_with_reference, set_load, strings};
 use crate::balance::Step;
 use crate::balance::strings::setting as lab_setting;
 

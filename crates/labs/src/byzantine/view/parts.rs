@@ -138,12 +138,8 @@ fn selected_order(situation: Situation<'_>, traitor: NodeId, to: NodeId) -> Opti
     general.tactic(to).apply(given.unwrap_or(Order::Attack))
 }
 
-fn command(node: NodeId, tokens: &[&str]) -> Action {
-    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
-
 fn tell(traitor: NodeId, to: NodeId, order: Order) -> Action {
-    command(traitor, &["tell", &to.to_string(), order.name()])
+    Action::command(traitor, &format!("tell.{to}.{}", order.name()))
 }
 
 /// Returns the actions that fix any random switches as shown, apply `change`, and start an instance.
@@ -158,7 +154,10 @@ pub(super) fn send_again(situation: Situation<'_>, change: Option<Action>) -> Ve
     }
     actions.extend(change);
     actions.extend(situation.general(COMMANDER).map(|commander| {
-        command(COMMANDER, &["order", commander.chosen_order.unwrap_or(Order::Attack).name()])
+        Action::command(
+            COMMANDER,
+            &format!("order.{}", commander.chosen_order.unwrap_or(Order::Attack).name()),
+        )
     }));
     actions
 }

@@ -78,10 +78,7 @@ fn slots(layout: &Layout<'_>, world: World<'_>, now_us: u64) -> Vec<Slot> {
 
 /// Returns the interaction that sends a message. One in the past gets the latency that takes it to `to`.
 fn send(world: World<'_>, history: &EventHistory, from: &Slot, to: &Slot) -> Interaction {
-    let command = Action::Command {
-        node: from.process,
-        tokens: vec![command_name::SEND.to_owned(), to.process.to_string()],
-    };
+    let command = Action::command(from.process, &format!("{}.{}", command_name::SEND, to.process));
     if from.is_present() {
         return from.apply(vec![command]);
     }
@@ -129,8 +126,7 @@ pub(super) fn add_slots(
             Some(_) => continue,
             None if is_sending(diagram) => (strings::SEND_FROM, Interaction::Select(slot.selection())),
             None => {
-                let tokens = vec![command_name::EVENT.to_owned()];
-                (strings::ADD_EVENT, slot.apply(vec![Action::Command { node: slot.process, tokens }]))
+                (strings::ADD_EVENT, slot.apply(vec![Action::command(slot.process, command_name::EVENT)]))
             }
         };
         let time = if slot.is_present() {

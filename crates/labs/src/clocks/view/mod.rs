@@ -123,10 +123,7 @@ impl LabView for LogicalModel {
                 rules.is_enabled(Rule::Maximum as u8),
             )
         } else {
-            Control::button(
-                strings::CONTROL_RESTART,
-                [Action::Crash { node, keep: 0 }, Action::Restart(node)],
-            )
+            Control::button(strings::CONTROL_RESTART, [Action::crash(node), Action::Restart(node)])
         };
         vec![
             Control::switch(

@@ -101,7 +101,7 @@ pub(super) fn set_automatic(frame: &Frame<'_>, is_on: bool) -> Vec<Action> {
     let running = frame.world.servers().filter(|node| node.status == Status::Up);
     running
         .filter(|node| frame.replica(node.id).is_automatic(frame.params) != is_on)
-        .map(|node| Action::Command { node: node.id, tokens: vec![name.to_owned()] })
+        .map(|node| Action::command(node.id, name))
         .collect()
 }
 

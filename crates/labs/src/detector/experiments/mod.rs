@@ -4,7 +4,7 @@ mod products;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -12,7 +12,7 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings, engine};
 use faultscope_framework::without;
 use faultscope_protocol::detector::{Member, Message, Note, Rule};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::{Action, KeyedRandom, ScheduledAction, Step, TypedStep};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -51,10 +51,7 @@ fn random_fault_time_us(seed: u64) -> u64 {
 
 /// Returns actions that crash the given members simultaneously.
 fn crash_all(at_us: u64, numbers: std::ops::RangeInclusive<u16>) -> Vec<ScheduledAction> {
-    let crash = |number| Action::Crash { node: NodeId::server(number), keep: 0 };
-    numbers
-        .map(|number| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action: crash(number) })
-        .collect()
+    numbers.map(|number| at(at_us, Action::crash(NodeId::server(number)))).collect()
 }
 
 /// Returns the time from `from_us` to the first step that satisfies `predicate`.

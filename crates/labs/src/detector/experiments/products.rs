@@ -2,7 +2,7 @@
 //! settings.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -72,14 +72,6 @@ fn preset_settings(product: ProductPreset, overrides: &[Preset]) -> Vec<Preset> 
     quiet.into_iter().chain(product.overrides()).chain(overrides.iter().copied()).collect()
 }
 
-const fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
-
-const fn crash(node: NodeId) -> Action {
-    Action::Crash { node, keep: 0 }
-}
-
 fn measured_median(measured_s: f64, source: LocalizedText) -> ReportedStatistic {
     ReportedStatistic::with_reference(Statistic::MEDIAN, measured_s * SECOND_US as f64, source)
 }
@@ -129,7 +121,7 @@ fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> TrialSample {
     let (fault, recovery) = if is_paused {
         (Action::Pause(victim), Action::Resume(victim))
     } else {
-        (crash(victim), Action::Restart(victim))
+        (Action::crash(victim), Action::Restart(victim))
     };
     let actions = vec![at(from_us, fault), at(from_us + outage_us, recovery)];
     let mut run = trial_run(&SWIM, &with_base_settings(&preset_settings(SERF, &[])), seed, actions);
@@ -147,10 +139,6 @@ fn is_reported(seed: u64, is_paused: bool, outage_us: u64) -> TrialSample {
 const TARGET: NodeId = NodeId::server(3);
 const SECOND_TARGET: NodeId = NodeId::server(4);
 const MONITOR: NodeId = NodeId::server(1);
-
-fn monitor_command(tokens: &[&str]) -> Action {
-    Action::Command { node: MONITOR, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
 
 /// Measures how long the monitor takes to notice a target that crashed, hung or was removed.
 pub(in crate::detector) static MISSING_TARGET: Experiment =
@@ -179,23 +167,23 @@ fn missing_target_series() -> Vec<TrialSeries> {
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
     let next_scrape =
         ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, strings::FORMULA);
-    let remove = monitor_command(&["remove", &TARGET.to_string()]);
+    let remove = Action::command(MONITOR, &format!("remove.{TARGET}"));
     vec![
         make_series(
             "Prometheus, for: 5s, crash",
             measured(6.4),
             preset_settings(PROMETHEUS, &[]),
-            crash(TARGET),
+            Action::crash(TARGET),
             fires,
         ),
         make_series("Prometheus, for: 5s, hang", measured(7.4), hang, Action::Pause(TARGET), fires),
-        make_series("Prometheus, 5 s, crash", next_scrape, slow(), crash(TARGET), is_silent),
+        make_series("Prometheus, 5 s, crash", next_scrape, slow(), Action::crash(TARGET), is_silent),
         make_series("Prometheus, 5 s, target deleted", measured(12.0), slow(), remove, is_expired),
         make_series(
             "Prometheus, 5 s, job deleted",
             measured(297.0),
             slow(),
-            monitor_command(&["delete"]),
+            Action::command(MONITOR, "delete"),
             is_expired,
         ),
     ]
@@ -216,7 +204,8 @@ fn page_delay_series() -> Vec<TrialSeries> {
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, TARGET)))
         }),
         make_series("Alertmanager, alert 2, + 40 s", SampleUnit::Time, measured(330.0), |seed| {
-            let second_crash = vec![at(random_fault_time_us(seed) + 40 * SECOND_US, crash(SECOND_TARGET))];
+            let second_crash =
+                vec![at(random_fault_time_us(seed) + 40 * SECOND_US, Action::crash(SECOND_TARGET))];
             OnCallPages::record(seed, second_crash)
                 .delay_until(|firing| firing.contains(&(AlertKind::Down, SECOND_TARGET)))
         }),
@@ -247,7 +236,7 @@ impl OnCallPages {
     /// Crashes the target, applies `actions` and records pages until the second group flush.
     fn record(seed: u64, mut actions: Vec<ScheduledAction>) -> Self {
         let from_us = random_fault_time_us(seed);
-        actions.insert(0, at(from_us, crash(TARGET)));
+        actions.insert(0, at(from_us, Action::crash(TARGET)));
         let mut run =
             trial_run(&SCRAPE, &with_base_settings(&preset_settings(ALERTMANAGER, &[])), seed, actions);
         let mut log = Self { first_alert_us: None, pages: Vec::new() };
@@ -285,7 +274,7 @@ fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
     let restart_us = random_fault_time_us(seed)
         + KeyedRandom::new(seed, "back", 0, 0).in_range(&(60 * SECOND_US..200 * SECOND_US));
     let mut actions = vec![at(restart_us, Action::Restart(TARGET))];
-    actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, crash(TARGET))));
+    actions.extend(uptime_us.map(|uptime_us| at(restart_us + uptime_us, Action::crash(TARGET))));
     let log = OnCallPages::record(seed, actions);
     let is_resolved = log.pages.iter().any(|(_, firing)| !firing.contains(&(AlertKind::Down, TARGET)));
     if log.pages.is_empty() {
@@ -298,7 +287,7 @@ fn all_clear(seed: u64, uptime_us: Option<u64>) -> TrialSample {
 /// Returns the time until a false all-clear when the monitor crashes while an alert is firing.
 fn false_all_clear(seed: u64) -> TrialSample {
     let from_us = random_fault_time_us(seed) + 10 * SECOND_US;
-    let actions = vec![at(WARM_UP_US, crash(TARGET)), at(from_us, crash(MONITOR))];
+    let actions = vec![at(WARM_UP_US, Action::crash(TARGET)), at(from_us, Action::crash(MONITOR))];
     let is_resolved = |step: &Step| pages(step).any(Vec::is_empty);
     time_until(&SCRAPE, &preset_settings(PROMETHEUS, &[]), seed, (from_us, actions), is_resolved)
 }

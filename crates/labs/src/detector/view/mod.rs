@@ -122,9 +122,7 @@ pub(super) fn heal(
 ) -> Control {
     let mut control = Control::heal(world);
     if let ControlKind::Button(actions) = &mut control.kind {
-        actions.extend(
-            commands.map(|(node, command)| Action::Command { node, tokens: vec![command.to_owned()] }),
-        );
+        actions.extend(commands.map(|(node, command)| Action::command(node, command)));
     }
     control
 }

@@ -96,8 +96,8 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
             overrides.push(lab_setting::START.preset(StartMode::Settled));
             overrides.push(lab_setting::COORDINATOR_US.preset(NEVER_US));
             let node = |number: u64| NodeId::server(number as u16);
-            let crash = Action::Crash { node: node(nodes), keep: 0 };
-            let elect = Action::Command { node: node(initiator), tokens: vec!["elect".to_owned()] };
+            let crash = Action::crash(node(nodes));
+            let elect = Action::command(node(initiator), "elect");
             let actions = vec![after_boots(nodes, 0, crash), after_boots(nodes, 1, elect)];
             count_messages(trial_run(&BULLY, &overrides, seed, actions), &[kind])
         }),

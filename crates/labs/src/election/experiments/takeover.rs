@@ -1,7 +1,7 @@
 //! An experiment that measures ZooKeeper's failover time when its leader is killed or hangs.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -9,7 +9,7 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings, engine};
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom};
 
 use super::strings::{self, experiment};
 use crate::election::strings::setting as lab_setting;
@@ -65,8 +65,7 @@ fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     let overrides: Vec<_> = ZOOKEEPER.overrides().into_iter().chain(extra).collect();
     // Inject the fault at a random point between two heartbeats.
     let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..1_000_000));
-    let fault = if is_killed { Action::Crash { node: leader, keep: 0 } } else { Action::Pause(leader) };
-    let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
+    let fault = if is_killed { Action::crash(leader) } else { Action::Pause(leader) };
     let actions = vec![at(10_000, Action::Fire { node: leader, index: 0 }), at(fault_us, fault)];
     let mut run = trial_run(&ZNODE, &overrides, seed, actions);
     run.play_until(fault_us, u64::MAX);

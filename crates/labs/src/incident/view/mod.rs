@@ -141,7 +141,7 @@ impl LabView for IncidentModel {
         let hosts_on =
             |machine| running_hosts(world).map(|(id, _)| id).filter(move |id| machine_of(*id) == machine);
         let machine = (0..MACHINE_COUNT).find(|&machine| hosts_on(machine).next().is_some());
-        let crashes = machine.into_iter().flat_map(hosts_on).map(|node| Action::Crash { node, keep: 0 });
+        let crashes = machine.into_iter().flat_map(hosts_on).map(Action::crash);
         vec![
             Control::crash(strings::CRASH_SHOP, &world, first(Service::Shop)),
             Control::command(strings::HANG_STOCK, &world, first(Service::Stock), command_name::HANG),

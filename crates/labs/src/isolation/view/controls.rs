@@ -82,8 +82,7 @@ fn is_automatic(world: World<'_>) -> bool {
 }
 
 fn send(node: Node<'_>, command: Command) -> Option<Action> {
-    let tokens = vec![<&str>::from(command).to_owned()];
-    (node.status == Status::Up).then_some(Action::Command { node: node.id, tokens })
+    (node.status == Status::Up).then(|| Action::command(node.id, command.into()))
 }
 
 fn send_to_all(world: World<'_>, command: Command) -> Vec<Action> {

@@ -4,14 +4,14 @@
 pub(super) mod cli_tool;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::Preset;
 use faultscope_framework::without;
 use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::experiment;
 
 use super::properties::sequential_counts;
@@ -25,10 +25,6 @@ mod strings {
 
 const WORKERS: u64 = 6;
 const REPLICAS: u64 = 3;
-
-fn at(at_us: u64, action: Action) -> ScheduledAction {
-    ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action }
-}
 
 /// The probability of losing every replica of a block, by number of disks wiped.
 pub(super) static LOST_BLOCK: Experiment =
@@ -52,7 +48,7 @@ fn block_loss_series(wiped: u64) -> TrialSeries {
             for round in 0..wiped {
                 let index = KeyedRandom::new(seed, "burnt", 0, round).below(workers.len() as u32);
                 let node = workers.remove(index as usize);
-                actions.push(at(WIPE_AT_US, Action::Crash { node, keep: 0 }));
+                actions.push(at(WIPE_AT_US, Action::crash(node)));
                 actions.push(at(WIPE_AT_US, Action::Wipe(node)));
             }
             let mut run = trial_run(
@@ -176,7 +172,7 @@ enum JobOutcome {
 /// Runs a job, crashing the worker of its first map task `kills` times.
 fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOutcome> {
     const BEGIN_US: u64 = 500_000;
-    let count = Action::Command { node: NodeId::server(1), tokens: vec!["count".to_owned()] };
+    let count = Action::command(NodeId::server(1), "count");
     let mut run = trial_run(&LINEAGE, &product.overrides(), seed, vec![at(BEGIN_US, count)]);
     let (mut killed, mut seen_attempts) = (0, 0);
     for round in 1..1_000 {
@@ -201,7 +197,7 @@ fn run_with_kills(product: ProductPreset, kills: u32, seed: u64) -> Option<JobOu
         {
             (killed, seen_attempts) = (killed + 1, task.attempts);
             run.schedule_actions(vec![
-                at(now_us, Action::Crash { node: attempt.worker, keep: 0 }),
+                at(now_us, Action::crash(attempt.worker)),
                 at(now_us + 1_000, Action::Restart(attempt.worker)),
             ]);
         }

@@ -108,11 +108,8 @@ impl LabView for PaxosModel {
     fn controls(&self, world: World<'_>, _: &Settings) -> Vec<Control> {
         let used = world.servers().filter_map(|node| Some(*durable_slots(node)?.iter().next_back()?.0));
         let instance = (used.max().unwrap_or(0) + 1).min(MAX_INSTANCE);
-        let proposals =
-            running(&world, PROPOSER).take(2).zip(7..).map(|(node, value): (_, u32)| Action::Command {
-                node,
-                tokens: vec!["propose".to_owned(), instance.to_string(), value.to_string()],
-            });
+        let propose = |(node, value): (_, u32)| Action::command(node, &format!("propose.{instance}.{value}"));
+        let proposals = running(&world, PROPOSER).take(2).zip(7..).map(propose);
         let is_busy = |id: &NodeId| {
             let machine = world.node(*id).and_then(Node::machine);
             matches!(machine, Some(Paxos::Proposer(proposer)) if !proposer.attempts.is_empty())

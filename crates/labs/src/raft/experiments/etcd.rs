@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -95,13 +95,12 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
 /// Returns the duration of the client-visible outage and the number of terms that the cluster advanced.
 fn measure_outage(seed: u64, product: ProductPreset, fault: Fault) -> (TrialSample, TrialSample) {
     let node = |number| NodeId::server(number);
-    let at = |at_us, action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
     // Inject the fault at a random point between two heartbeats.
     let fault_us = FAULT_AT_US + KeyedRandom::new(seed, "fault", 0, 0).in_range(&(0..100_000));
     let mut actions = vec![at(10_000, Action::Fire { node: node(1), index: 0 })];
     let from_us = match fault {
         Fault::LeaderKilled => {
-            actions.push(at(fault_us, Action::Crash { node: node(1), keep: 0 }));
+            actions.push(at(fault_us, Action::crash(node(1))));
             fault_us
         }
         Fault::LeaderHangs => {

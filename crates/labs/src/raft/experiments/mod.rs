@@ -3,14 +3,14 @@
 pub(super) mod etcd;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
+use faultscope_framework::lab::config_builder::{after_boots, at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Setting, Settings, engine};
 use faultscope_protocol::raft::Note;
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, SimState, Step};
+use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction, SimState, Step};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;
@@ -243,7 +243,7 @@ impl Cluster {
     fn run(&self, seed: u64, down: u64, others: Vec<ScheduledAction>) -> Run {
         let crash = |server: u64| {
             let node = NodeId::server(server as u16);
-            after_boots(self.servers, 0, Action::Crash { node, keep: 0 })
+            after_boots(self.servers, 0, Action::crash(node))
         };
         trial_run(&BASIC, &self.overrides, seed, (1..=down).map(crash).chain(others).collect())
     }
@@ -259,11 +259,8 @@ impl Cluster {
         let delayed_boots =
             survivors.filter(|(_, arrival_us)| *arrival_us > 0).flat_map(|(server, arrival_us)| {
                 let node = NodeId::server(server as u16);
-                let boot_pin = ActionTime { at_us: arrival_us, after_steps: 0 };
-                [
-                    after_boots(self.servers, 0, Action::Crash { node, keep: 0 }),
-                    ScheduledAction { time: boot_pin, action: Action::Restart(node) },
-                ]
+
+                [after_boots(self.servers, 0, Action::crash(node)), at(arrival_us, Action::Restart(node))]
             });
         let sample = self.measure(self.run(seed, 1, delayed_boots.collect()), |state, step| {
             let (_, _, term) = query::delivered_append_entries(step.into())?;

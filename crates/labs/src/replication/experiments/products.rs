@@ -3,7 +3,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::trial_run;
+use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
     Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
 };
@@ -83,12 +83,7 @@ fn product_run(
     actions: &[(u64, &str)],
 ) -> Run {
     let set = [&product.overrides(), overrides].concat();
-    let schedule = |&(at_us, action): &(u64, &str)| {
-        Some(ScheduledAction {
-            time: ActionTime { at_us, after_steps: 0 },
-            action: Action::parse(action).ok()?,
-        })
-    };
+    let schedule = |&(at_us, action): &(u64, &str)| Some(at(at_us, Action::parse(action).ok()?));
     trial_run(variant, &set, seed, actions.iter().filter_map(schedule).collect())
 }
 

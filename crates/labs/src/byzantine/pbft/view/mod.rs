@@ -110,10 +110,8 @@ impl LabView for PbftModel {
     }
 
     fn controls(&self, world: World<'_>, settings: &Settings) -> Vec<Control> {
-        let command = |node: Node<'_>, text: &str| {
-            let tokens = text.split('.').map(str::to_owned).collect();
-            (node.status == Status::Up).then_some(Action::Command { node: node.id, tokens })
-        };
+        let command =
+            |node: Node<'_>, text: &str| (node.status == Status::Up).then(|| Action::command(node.id, text));
         let traitors = || world.servers().filter_map(|node| Some((node, node.machine()?.traitor()?)));
         let is_withholding = traitors().next().map(|(_, traitor)| traitor.votes == VoteTactic::Withhold);
         let votes = [

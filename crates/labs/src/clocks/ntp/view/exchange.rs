@@ -41,7 +41,7 @@ fn sync_with(world: World<'_>, client: NodeId, latencies_us: [u64; 2]) -> Intera
             actions.extend((latency != old).then_some(Action::Latency { links, latency }));
         }
     }
-    actions.push(Action::Command { node: client, tokens: vec![command_name::SYNC.to_owned()] });
+    actions.push(Action::command(client, command_name::SYNC));
     Interaction::Act(actions)
 }
 

@@ -110,10 +110,9 @@ impl LabView for SessionsModel {
                         one_way: false,
                     }],
                 ),
-                false => Control::button(
-                    strings::SYNC,
-                    REPLICAS.map(|id| nodes::command(id, &[command_name::SYNC])),
-                ),
+                false => {
+                    Control::button(strings::SYNC, REPLICAS.map(|id| Action::command(id, command_name::SYNC)))
+                }
             },
             Control::heal(&world),
         ]

@@ -18,10 +18,6 @@ use crate::crdt::sessions::{World, query};
 const READ: u32 = 0;
 const WRITE: u32 = 1;
 
-pub(super) fn command(node: NodeId, tokens: &[&str]) -> Action {
-    Action::Command { node, tokens: tokens.iter().map(|&token| token.to_owned()).collect() }
-}
-
 pub(super) fn version_chip(key: Key, version: u32) -> Chip {
     Chip::new(version.to_string(), Tint::owner([0, 2, 3][key as usize]))
 }
@@ -155,8 +151,8 @@ pub(super) fn draw_replica(
                 } else {
                     (chip.tint, chip.state) = (Tint::Neutral, ChipState::Pending);
                     let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
-                    let fetch = [command_name::FETCH, key_id, &chip.label];
-                    let action = command(id, if is_logged { &fetch } else { &[command_name::SYNC] });
+                    let fetch = format!("{}.{key_id}.{}", command_name::FETCH, chip.label);
+                    let action = Action::command(id, if is_logged { &fetch } else { command_name::SYNC });
                     let text =
                         strings::FETCH.fill(diagram.lang(), &[("key", name), ("version", &chip.label)]);
                     diagram.hotspot(
@@ -179,10 +175,14 @@ pub(super) fn draw_targets(diagram: &mut Diagram<'_>, rect: Rect, replica: NodeI
     let &[index, kind] = diagram.selection() else { return };
     let (Some(&client), target) = (CLIENTS.get(index as usize), replica.to_string()) else { return };
     let buttons: Vec<_> = if kind == READ {
-        vec![(diagram.localize(strings::READ_HERE), command(client, &[command_name::READ, &target]))]
+        vec![(
+            diagram.localize(strings::READ_HERE),
+            Action::command(client, &format!("{}.{target}", command_name::READ)),
+        )]
     } else {
         let names = keys_of(client).map(|key| key_names(diagram, key));
-        names.map(|(key_id, name)| (name, command(client, &[command_name::WRITE, &target, key_id]))).collect()
+        let write = |key_id| Action::command(client, &format!("{}.{target}.{key_id}", command_name::WRITE));
+        names.map(|(key_id, name)| (name, write(key_id))).collect()
     };
     let count = buttons.len();
     for (index, (text, action)) in buttons.into_iter().enumerate() {

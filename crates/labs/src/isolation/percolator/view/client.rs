@@ -51,14 +51,14 @@ pub(super) fn draw(
     let is_up = world.node(id).is_some_and(|node| node.status == Status::Up);
     let action = |command: Command| {
         let is_enabled = is_up && client.is_some_and(|client| client.accepts(command));
-        is_enabled.then(|| Action::Command { node: id, tokens: vec![command.name().to_owned()] })
+        is_enabled.then(|| Action::command(id, command.name()))
     };
     let next = match transaction.stage(&build_params(diagram.settings())) {
         None | Some(Stage::Read) => strings::TRANSFER.get(lang).to_owned(),
         Some(stage) => strings::stage(&stage, lang),
     };
     let (fault_label, fault) = match client {
-        Some(_) => (strings::CRASH, Action::Crash { node: id, keep: 0 }),
+        Some(_) => (strings::CRASH, Action::crash(id)),
         None => (strings::RESTART, Action::Restart(id)),
     };
     for (rect, text, is_primary, action) in [
