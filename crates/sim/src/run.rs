@@ -194,6 +194,22 @@ impl Run {
         played
     }
 
+    /// Like [`Run::play_with_observer`], but stops after the first step for which `find` returns a value, and
+    /// returns that. Returns `None` if there is none up to `until_us`.
+    pub fn play_until_found<T>(
+        &mut self,
+        until_us: u64,
+        mut find: impl FnMut(&SimState, &Step) -> Option<T>,
+    ) -> Option<T> {
+        let (mut step, mut effects) = (Step::default(), EffectList::new());
+        while self.play_into(until_us, &mut step, &mut effects) {
+            if let Some(found) = find(&self.head, &step) {
+                return Some(found);
+            }
+        }
+        None
+    }
+
     fn play_into(&mut self, until_us: u64, step: &mut Step, effects: &mut EffectList) -> bool {
         let Some(has_violation) = self.head.advance(&self.actions, until_us, step, effects) else {
             return false;

@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::model::VariantRow;
 use faultscope_framework::lab::schema::{Preset, SettingKey, Settings, engine};
@@ -25,13 +25,6 @@ mod strings {
 }
 
 const SECOND_US: u64 = 1_000_000;
-
-fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
-}
 
 /// Returns a time within the span, spread evenly even over a small number of seeds.
 const fn spread_time_us(seed: u64, from_us: u64, span_us: u64) -> u64 {
@@ -73,12 +66,10 @@ pub(super) static RTO: Experiment = experiment::FAILOVER_RTO
             let names = ["1 detect", "2 decide", "3 start", "4 TTL", "RTO"];
             let all_series =
                 names.into_iter().zip(expected_values).enumerate().map(|(phase, (name, expected))| {
-                    TrialSeries {
-                        name: name.to_owned(),
-                        measure: SampleUnit::Time,
-                        statistics: expected_mean(expected),
-                        trial: Box::new(move |seed| outage_trial(phases_us, seed, phase)),
-                    }
+                    let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+                    TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+                        outage_trial(phases_us, seed, phase)
+                    })
                 });
             Ok(all_series.collect())
         },
@@ -151,15 +142,13 @@ fn run_with_site_latency(
 
 /// Measures the number of acknowledged writes that only the active site has.
 pub(super) static RPO: Experiment = experiment::FAILOVER_RPO.build(30, Vec::new, |_| {
-    let series = |name: &str,
-                  variant: &'static VariantRow<FailoverModel>,
-                  site_latency_us: u64,
-                  expected: f64| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics: expected_mean(expected),
-        trial: Box::new(move |seed| unreplicated_writes(variant, site_latency_us, seed)),
-    };
+    let series =
+        |name: &str, variant: &'static VariantRow<FailoverModel>, site_latency_us: u64, expected: f64| {
+            let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+            TrialSeries::new(name, SampleUnit::Count, statistics, move |seed| {
+                unreplicated_writes(variant, site_latency_us, seed)
+            })
+        };
     let rate = 3.0 / WRITE_PERIOD_US as f64;
     let mut all_series: Vec<TrialSeries> = [10_000, 50_000, 200_000]
         .map(|us| series(&format!("async, {} ms", us / 1_000), &ASYNC, us, rate * us as f64))
@@ -197,11 +186,12 @@ pub(super) static SYNC_LATENCY: Experiment = experiment::FAILOVER_SYNC_PRICE.bui
     let series = |name: &str,
                   variant: &'static VariantRow<FailoverModel>,
                   site_latency_us: u64,
-                  round_trips: u64| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics: expected_mean((2_000 + 2 * site_latency_us * round_trips) as f64),
-        trial: Box::new(move |seed| write_latency(variant, site_latency_us, seed)),
+                  round_trips: u64| {
+        let statistics =
+            [ReportedStatistic::mean((2_000 + 2 * site_latency_us * round_trips) as f64, strings::FORMULA)];
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+            write_latency(variant, site_latency_us, seed)
+        })
     };
     Ok(vec![
         series("async, 50 ms", &ASYNC, 50_000, 0),

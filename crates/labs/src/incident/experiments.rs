@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::schema::{Settings, engine};
 use faultscope_framework::without;
@@ -22,13 +22,6 @@ mod strings {
 
 const SECOND_US: u64 = 1_000_000;
 
-fn expected_mean(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
-}
-
 /// Measures the fraction of successful requests while hosts fail and recover, independently or together.
 pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.build(
     150,
@@ -36,11 +29,11 @@ pub(super) static AVAILABILITY: Experiment = experiment::INCIDENT_AVAILABILITY.b
     |settings: &Settings| {
         let uptime_percent = settings.read(setting::UP);
         let down = 1.0 - uptime_percent as f64 / 100.0;
-        let series = |name: String, replicas: u32, is_correlated: bool| TrialSeries {
-            name,
-            measure: SampleUnit::Fraction,
-            statistics: expected_mean(1.0 - down.powi(replicas as i32)),
-            trial: Box::new(move |seed| availability_trial(seed, replicas, uptime_percent, is_correlated)),
+        let series = |name: String, replicas: u32, is_correlated: bool| {
+            let statistics = [ReportedStatistic::mean(1.0 - down.powi(replicas as i32), strings::FORMULA)];
+            TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+                availability_trial(seed, replicas, uptime_percent, is_correlated)
+            })
         };
         let independent = (1..=3).map(|replicas| series(format!("n = {replicas}"), replicas, false));
         Ok(independent.chain([series("n = 3, z1".to_owned(), 3, true)]).collect())
@@ -128,11 +121,11 @@ pub(super) static STAGES: Experiment = experiment::INCIDENT_STAGES
             let names = ["1 detect", "2 locate", "3 recover", "4 restore", "1–4"];
             let all_series = names.into_iter().zip(expected_values.into_iter().chain([sum])).enumerate();
             Ok(all_series
-                .map(|(stage_index, (name, expected))| TrialSeries {
-                    name: name.to_owned(),
-                    measure: SampleUnit::Time,
-                    statistics: expected_mean(expected),
-                    trial: Box::new(move |seed| stage_trial([check, hold, start], seed, stage_index)),
+                .map(|(stage_index, (name, expected))| {
+                    let statistics = [ReportedStatistic::mean(expected, strings::FORMULA)];
+                    TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+                        stage_trial([check, hold, start], seed, stage_index)
+                    })
                 })
                 .collect())
         },

@@ -66,11 +66,10 @@ pub(super) static SESSION: Experiment = experiment::LOCK_SESSION.build(100, Vec:
 fn session_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64, source| ReportedStatistic::with_reference(statistic, seconds * 1e6, source);
-    let series = |name: &str, reported, product, leader_crashes| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics: reported,
-        trial: Box::new(move |seed| handover_time(seed, product, leader_crashes)),
+    let series = |name: &str, reported, product, leader_crashes| {
+        TrialSeries::new(name, SampleUnit::Time, reported, move |seed| {
+            handover_time(seed, product, leader_crashes)
+        })
     };
     let source = strings::ZOOKEEPER;
     Ok(vec![
@@ -109,37 +108,27 @@ fn handover_time(seed: u64, product: ProductPreset, leader_crashes: bool) -> Tri
         actions.push(at(crash_us + LEADER_CRASH_DELAY_US, Action::crash(leader)));
     }
     let mut run = trial_run(&ZNODE, &product.overrides(), seed, actions);
-    let mut acquired_us = None;
-    while acquired_us.is_none() {
-        let steps_run = run.play_with_observer(crash_us + TRIAL_TIMEOUT_US, 64, |_, step| {
-            let is_handover =
-                |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
-            if Step::from(step).notes().any(is_handover) {
-                acquired_us.get_or_insert(step.at_us);
-            }
-        });
-        if steps_run == 0 {
-            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
-        }
-    }
-    acquired_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - crash_us) as f64))
+    let is_handover = |note: &Note| matches!(note, Note::Acquired { owner, .. } if owner.client == next);
+    let waited_us = run.play_until_found(crash_us + TRIAL_TIMEOUT_US, |_, step| {
+        Step::from(step).notes().any(is_handover).then(|| (step.at_us - crash_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored(TRIAL_TIMEOUT_US as f64), TrialSample::Value)
 }
 
 /// Measures the number of simultaneous holders after a failover, with and without clock skew.
 pub(super) static CLOCK: Experiment = experiment::LOCK_CLOCK.build(20, Vec::new, clock_series);
 
 fn clock_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
-    let series = |name: &str, reported, ahead_us| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics: vec![reported],
-        trial: Box::new(move |seed| holders_after_failover(seed, ahead_us)),
+    let series = |name: &str, reported, ahead_us| {
+        TrialSeries::new(name, SampleUnit::Count, [reported], move |seed| {
+            holders_after_failover(seed, ahead_us)
+        })
     };
     Ok(vec![
         series("Redis, clocks agree", ReportedStatistic::new(Statistic::Mean), 0),
         series(
             "Redis, replica 20 s ahead",
-            ReportedStatistic::with_reference(Statistic::Mean, 2.0, strings::REDIS),
+            ReportedStatistic::mean(2.0, strings::REDIS),
             20 * SECOND_US as i64,
         ),
     ])

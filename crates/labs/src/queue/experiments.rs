@@ -112,16 +112,13 @@ fn redelivery_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedT
     let prefetch = settings.read(setting::PREFETCH);
     // Reference measurements exist only for a prefetch of 10.
     let statistic = |value: f64| match prefetch {
-        10 => vec![ReportedStatistic::with_reference(Statistic::Mean, value, strings::RABBITMQ)],
+        10 => vec![ReportedStatistic::mean(value, strings::RABBITMQ)],
         _ => vec![ReportedStatistic::new(Statistic::Mean)],
     };
     let series = |name: &str, value, product: &'static ProductPreset, crashes, count: fn(Step<'_>) -> u64| {
-        TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Count,
-            statistics: statistic(value),
-            trial: Box::new(move |seed| count_events(prefetch, product, crashes, count, seed)),
-        }
+        TrialSeries::new(name, SampleUnit::Count, statistic(value), move |seed| {
+            count_events(prefetch, product, crashes, count, seed)
+        })
     };
     Ok(vec![
         series("RabbitMQ, worker dies: taken back", 10.0, &RABBITMQ, true, requeued),
@@ -185,7 +182,7 @@ fn restart_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
         statistics: vec![statistic],
         trial,
     };
-    let measured = |value, source| ReportedStatistic::with_reference(Statistic::Mean, value, source);
+    let measured = ReportedStatistic::mean;
     Ok(vec![
         series(
             "RabbitMQ, persistent: messages",
@@ -274,13 +271,12 @@ fn surviving_ids(workers: u16, seed: u64) -> TrialSample {
 
 /// The probability that one transient error reorders a partition.
 pub(super) static ORDER: Experiment = experiment::PARTITION_ORDER.build(20, Vec::new, |_| {
-    let series =
-        |name: &str, product: &'static ProductPreset, set: &'static [Preset], value, source| TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Fraction,
-            statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, value, source)],
-            trial: Box::new(move |seed| is_out_of_order(product, set, seed)),
-        };
+    let series = |name: &str, product: &'static ProductPreset, set: &'static [Preset], value, source| {
+        let statistics = [ReportedStatistic::mean(value, source)];
+        TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+            is_out_of_order(product, set, seed)
+        })
+    };
     Ok(vec![
         series(
             "librdkafka, 5 in flight",

@@ -134,14 +134,8 @@ impl WriteThenRead {
 
 /// Runs until `client` gets a reply. Returns `None` if its operation fails.
 fn await_reply(run: &mut Run, client: NodeId) -> Option<Reply> {
-    let mut result = None;
-    while result.is_none() {
-        let played = run.play_with_observer(u64::MAX, 1, |_, step| {
-            result = Step::from(step).reply().filter(|_| step.node == Some(client)).cloned();
-        });
-        if played == 0 {
-            break;
-        }
-    }
+    let result = run.play_until_found(u64::MAX, |_, step| {
+        Step::from(step).reply().filter(|_| step.node == Some(client)).cloned()
+    });
     result.filter(|reply| reply.outcome() == Outcome::Ok)
 }

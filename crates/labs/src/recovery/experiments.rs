@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_framework::lab::config_builder::{at, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
@@ -37,11 +37,7 @@ fn latency_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |name: String, method: CheckpointMethod, interval_us: u64, expected_us: u64| TrialSeries {
         name,
         measure: SampleUnit::Time,
-        statistics: vec![ReportedStatistic::with_reference(
-            Statistic::Mean,
-            expected_us as f64,
-            strings::FORMULA,
-        )],
+        statistics: vec![ReportedStatistic::mean(expected_us as f64, strings::FORMULA)],
         trial: Box::new(move |seed| latency_trial(seed, method, interval_us, latency_us, disk_us)),
     };
     let checkpoints = INTERVALS_US.map(|interval_us| {
@@ -110,8 +106,7 @@ fn interval_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
         TrialSeries {
             name: format!("T = {} ms", interval_us / 1_000),
             measure: SampleUnit::Fraction,
-            statistics: vec![ReportedStatistic::with_reference(
-                Statistic::Mean,
+            statistics: vec![ReportedStatistic::mean(
                 cost / interval + interval / (2.0 * mtbf),
                 strings::YOUNG,
             )],

@@ -40,10 +40,6 @@ mod strings {
 const ALGORITHMS: [(&str, Algorithm, u32); 2] =
     [("random", Algorithm::Random, 1), ("two-choices", Algorithm::TwoChoices, 2)];
 
-fn mean_with_reference(value: f64, source: LocalizedText) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic { statistic: Statistic::Mean, reference: Some(ReferenceValue { value, source }) }]
-}
-
 /// Measures the maximum load when n requests are assigned to n servers and none completes.
 pub(super) static MAX_LOAD: Experiment =
     experiment::BALANCE_MAX_LOAD.build(100, || vec![setting::MOST.schema()], max_load_series);
@@ -51,11 +47,11 @@ pub(super) static MAX_LOAD: Experiment =
 fn max_load_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let max = settings.read(setting::MOST);
     let sizes = [10, 100].into_iter().filter(|&servers| servers < max).chain([max]);
-    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| TrialSeries {
-        name: format!("n = {servers}, {name}"),
-        measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_max_load(servers, choices), strings::FLUID_LIMIT),
-        trial: Box::new(move |seed| max_load(seed, servers, algorithm)),
+    let series = |servers: u64, (name, algorithm, choices): (&str, Algorithm, u32)| {
+        let statistics = [ReportedStatistic::mean(expected_max_load(servers, choices), strings::FLUID_LIMIT)];
+        TrialSeries::new(format!("n = {servers}, {name}"), SampleUnit::Count, statistics, move |seed| {
+            max_load(seed, servers, algorithm)
+        })
     };
     Ok(sizes.flat_map(|servers| ALGORITHMS.map(|choice| series(servers, choice))).collect())
 }
@@ -128,7 +124,7 @@ fn sojourn_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |(name, algorithm, choices): (&'static str, Algorithm, u32)| TrialSeries {
         name: format!("λ = {utilization}, {name}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(expected_sojourn(choices), strings::SUPERMARKET),
+        statistics: vec![ReportedStatistic::mean(expected_sojourn(choices), strings::SUPERMARKET)],
         // Each server processes ten requests per second.
         trial: Box::new(move |seed| sojourn(seed, algorithm, load * servers / 10, servers)),
     };
@@ -202,14 +198,13 @@ fn failover_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
     };
     let measured =
         |value: f64, source: LocalizedText| ReferenceValue { value: value * rate as f64 / 200.0, source };
-    let series = |name: &str, statistics, product, command, count| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Count,
-        statistics,
-        trial: Box::new(move |seed| count_failed_requests(seed, product, set_load(command, count))),
+    let series = |name: &str, statistics, product, command, count| {
+        TrialSeries::new(name, SampleUnit::Count, statistics, move |seed| {
+            count_failed_requests(seed, product, set_load(command, count))
+        })
     };
     let median = |reference| ReportedStatistic { statistic: Statistic::MEDIAN, reference: Some(reference) };
-    let mut lossy = mean_with_reference(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA);
+    let mut lossy = vec![ReportedStatistic::mean(rate as f64 / 3.0 * MEAN_DETECTION_S, strings::FORMULA)];
     lossy.push(median(measured(337.0, haproxy)));
     let closed_loop = ReferenceValue { value: 2.0, source: strings::HAPROXY };
     Ok(vec![

@@ -12,7 +12,7 @@ use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 use strings::experiment;
 
 use super::products::{NGINX, run_from_preset};
-use super::{crash, mean_with_reference, set_load, strings};
+use super::{crash, set_load, strings};
 use crate::balance::Step;
 
 /// Measures how long all requests fail while every server is healthy.
@@ -21,7 +21,7 @@ pub(in crate::balance) static OUTAGE: Experiment =
 
 fn build_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let series = |name: &str, formula_us, worst_us, actions: fn(u64) -> (Vec<ScheduledAction>, u64)| {
-        let mut statistics = mean_with_reference(formula_us, strings::FORMULA);
+        let mut statistics = vec![ReportedStatistic::mean(formula_us, strings::FORMULA)];
         statistics.push(ReportedStatistic::with_reference(Statistic::Max, worst_us, strings::NGINX));
         let trial = Box::new(move |seed| {
             let (actions, healthy_at_us) = actions(seed);

@@ -77,7 +77,7 @@ fn measured_median(measured_s: f64, source: LocalizedText) -> ReportedStatistic 
 }
 
 fn measured_zero(source: LocalizedText) -> ReportedStatistic {
-    ReportedStatistic::with_reference(Statistic::Mean, 0.0, source)
+    ReportedStatistic::mean(0.0, source)
 }
 
 /// Measures the time to declare a member faulty by the number of simultaneous crashes, and whether short
@@ -90,12 +90,12 @@ fn correlated_failure_series(settings: &Settings) -> Result<Vec<TrialSeries>, Lo
     let crashes = [(SERF, 5, 1, 5.8), (SERF, 5, 3, 15.1), (SERF, 5, 4, 32.0), (SERF_30_MEMBERS, 30, 1, 7.9)];
     let crashes = crashes.map(|(product, members, dead, measured_s)| {
         let name = format!("serf, {dead} / {members}");
-        new_series(name, SampleUnit::Time, measured_median(measured_s, strings::SERF), move |seed| {
+        TrialSeries::new(name, SampleUnit::Time, [measured_median(measured_s, strings::SERF)], move |seed| {
             correlated_failure_trial(seed, product, helpers, dead)
         })
     });
     let outages = [("serf, SIGSTOP 3 s", true), ("serf, SIGKILL 3 s", false)].map(|(name, is_paused)| {
-        new_series(name.to_owned(), SampleUnit::Fraction, measured_zero(strings::SERF), move |seed| {
+        TrialSeries::new(name, SampleUnit::Fraction, [measured_zero(strings::SERF)], move |seed| {
             is_reported(seed, is_paused, 3 * SECOND_US)
         })
     });
@@ -154,7 +154,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
                        settings: Vec<Preset>,
                        action: Action,
                        predicate: fn(&MonitorNote) -> bool| {
-        new_series(name.to_owned(), SampleUnit::Time, statistic, move |seed| {
+        TrialSeries::new(name, SampleUnit::Time, [statistic], move |seed| {
             // Choose a time that is independent of the scrape phase.
             let from_us = WARM_UP_US + KeyedRandom::new(seed, "moment", 0, 0).in_range(&(0..5 * SECOND_US));
             let predicate = |step: &Step| TypedStep::<MonitoringNode>::from(step).notes().any(predicate);
@@ -165,8 +165,7 @@ fn missing_target_series() -> Vec<TrialSeries> {
     // A scrape of a hung target waits for the full timeout.
     let hang = preset_settings(PROMETHEUS, &[monitor_setting::SCRAPE_TIMEOUT_US.preset(1_000_000)]);
     let slow = || preset_settings(PROMETHEUS_ABSENCE, &[]);
-    let next_scrape =
-        ReportedStatistic::with_reference(Statistic::Mean, 2.5 * SECOND_US as f64, strings::FORMULA);
+    let next_scrape = ReportedStatistic::mean(2.5 * SECOND_US as f64, strings::FORMULA);
     let remove = Action::command(MONITOR, &format!("remove.{TARGET}"));
     vec![
         make_series(
@@ -195,7 +194,7 @@ pub(in crate::detector) static PAGE_DELAY: Experiment =
 
 fn page_delay_series() -> Vec<TrialSeries> {
     let make_series = |name: &str, measure, statistic, trial: fn(u64) -> TrialSample| {
-        new_series(name.to_owned(), measure, statistic, trial)
+        TrialSeries::new(name, measure, [statistic], trial)
     };
     let measured = |measured_s| measured_median(measured_s, strings::ALERTMANAGER);
     vec![

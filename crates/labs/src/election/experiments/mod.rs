@@ -6,7 +6,7 @@ pub(super) mod takeover;
 use faultscope_core::NodeId;
 use faultscope_framework::lab::config_builder::{after_boots, trial_run};
 use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
+    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings, engine};
@@ -35,13 +35,6 @@ fn cluster_sizes(max: u64) -> Vec<u64> {
     let mut sizes: Vec<u64> = [3, 5, 10, 20, 50].into_iter().filter(|&nodes| nodes < max).collect();
     sizes.push(max);
     sizes
-}
-
-fn mean_with_reference(value: f64) -> Vec<ReportedStatistic> {
-    vec![ReportedStatistic {
-        statistic: Statistic::Mean,
-        reference: Some(ReferenceValue { value, source: strings::FORMULA }),
-    }]
 }
 
 /// Returns settings that leave the algorithm as the only source of randomness.
@@ -90,7 +83,7 @@ fn bully_series(nodes: u64, initiator: u64, kind: &'static str, value: f64) -> T
     TrialSeries {
         name: format!("n = {nodes}, n{initiator}: {kind}"),
         measure: SampleUnit::Count,
-        statistics: mean_with_reference(value),
+        statistics: vec![ReportedStatistic::mean(value, strings::FORMULA)],
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
             overrides.push(lab_setting::START.preset(StartMode::Settled));
@@ -127,16 +120,12 @@ fn all_ring_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedTex
 }
 
 fn ring_series(nodes: u64, name: &str, order: RingOrder, value: f64) -> TrialSeries {
-    TrialSeries {
-        name: format!("n = {nodes}, {name}"),
-        measure: SampleUnit::Count,
-        statistics: mean_with_reference(value),
-        trial: Box::new(move |seed| {
-            let mut overrides = deterministic_settings(nodes);
-            overrides.push(lab_setting::ORDER.preset(order));
-            count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
-        }),
-    }
+    let statistics = [ReportedStatistic::mean(value, strings::FORMULA)];
+    TrialSeries::new(format!("n = {nodes}, {name}"), SampleUnit::Count, statistics, move |seed| {
+        let mut overrides = deterministic_settings(nodes);
+        overrides.push(lab_setting::ORDER.preset(order));
+        count_messages(trial_run(&RING, &overrides, seed, Vec::new()), &["ELECTION"])
+    })
 }
 
 /// Measures the probability of a tie for the highest random number.
@@ -148,7 +137,7 @@ fn all_tie_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText
     let series = |nodes: u64| TrialSeries {
         name: format!("n = {nodes}, M = {numbers}"),
         measure: SampleUnit::Fraction,
-        statistics: mean_with_reference(tie_probability(nodes, numbers)),
+        statistics: vec![ReportedStatistic::mean(tie_probability(nodes, numbers), strings::FORMULA)],
         trial: Box::new(move |seed| {
             let mut overrides = deterministic_settings(nodes);
             overrides.push(lab_setting::NUMBERS.preset(numbers as u32));

@@ -46,12 +46,8 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
         let seconds = |statistic, seconds: f64| {
             ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ZOOKEEPER)
         };
-        TrialSeries {
-            name: name.to_owned(),
-            measure: SampleUnit::Time,
-            statistics: vec![seconds(Statistic::MEDIAN, median_s), seconds(Statistic::Max, max_s)],
-            trial: Box::new(move |seed| measure_takeover(seed, is_killed)),
-        }
+        let statistics = [seconds(Statistic::MEDIAN, median_s), seconds(Statistic::Max, max_s)];
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| measure_takeover(seed, is_killed))
     };
     Ok(vec![series("ZooKeeper, killed", true, 0.7, 1.0), series("ZooKeeper, hangs", false, 10.2, 12.2)])
 }
@@ -69,18 +65,9 @@ fn measure_takeover(seed: u64, is_killed: bool) -> TrialSample {
     let actions = vec![at(10_000, Action::Fire { node: leader, index: 0 }), at(fault_us, fault)];
     let mut run = trial_run(&ZNODE, &overrides, seed, actions);
     run.play_until(fault_us, u64::MAX);
-    let mut elected_at_us = None;
-    while elected_at_us.is_none() {
-        let played = run.play_with_observer(fault_us + TRIAL_TIMEOUT_US, 64, |_, step| {
-            let is_established =
-                |note: &Note| matches!(note, Note::Service(coordination::Note::Established { .. }));
-            if Step::from(step).notes().any(is_established) {
-                elected_at_us.get_or_insert(step.at_us);
-            }
-        });
-        if played == 0 {
-            return TrialSample::Censored(TRIAL_TIMEOUT_US as f64);
-        }
-    }
-    elected_at_us.map_or(TrialSample::Discarded, |at_us| TrialSample::Value((at_us - fault_us) as f64))
+    let is_established = |note: &Note| matches!(note, Note::Service(coordination::Note::Established { .. }));
+    let waited_us = run.play_until_found(fault_us + TRIAL_TIMEOUT_US, |_, step| {
+        Step::from(step).notes().any(is_established).then(|| (step.at_us - fault_us) as f64)
+    });
+    waited_us.map_or(TrialSample::Censored(TRIAL_TIMEOUT_US as f64), TrialSample::Value)
 }

@@ -37,36 +37,32 @@ fn binomial(total: u64, chosen: u64) -> f64 {
 
 fn block_loss_series(wiped: u64) -> TrialSeries {
     let probability = binomial(WORKERS - REPLICAS, wiped - REPLICAS) / binomial(WORKERS, wiped);
-    TrialSeries {
-        name: format!("{wiped} / {WORKERS}"),
-        measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, probability, strings::FORMULA)],
-        trial: Box::new(move |seed| {
-            const WIPE_AT_US: u64 = 150_000;
-            let mut workers: Vec<NodeId> = (2..=WORKERS as u16 + 1).map(NodeId::server).collect();
-            let mut actions = Vec::new();
-            for round in 0..wiped {
-                let index = KeyedRandom::new(seed, "burnt", 0, round).below(workers.len() as u32);
-                let node = workers.remove(index as usize);
-                actions.push(at(WIPE_AT_US, Action::crash(node)));
-                actions.push(at(WIPE_AT_US, Action::Wipe(node)));
-            }
-            let mut run = trial_run(
-                &MAPREDUCE,
-                &[lab_setting::JOBS.preset(0), lab_setting::BLOCKS.preset(1)],
-                seed,
-                actions,
-            );
-            run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
-            let world = World::from(&run.head().world);
-            if !master(world).is_some_and(|master| master.is_placed) {
-                return TrialSample::Discarded;
-            }
-            let has_block = |disk: &Stable| disk.blocks.contains_key(&BlockId::Text(0));
-            let is_lost = !world.servers().any(|node| node.durable().is_some_and(has_block));
-            TrialSample::Value(f64::from(u8::from(is_lost)))
-        }),
-    }
+    let statistics = [ReportedStatistic::mean(probability, strings::FORMULA)];
+    TrialSeries::new(format!("{wiped} / {WORKERS}"), SampleUnit::Fraction, statistics, move |seed| {
+        const WIPE_AT_US: u64 = 150_000;
+        let mut workers: Vec<NodeId> = (2..=WORKERS as u16 + 1).map(NodeId::server).collect();
+        let mut actions = Vec::new();
+        for round in 0..wiped {
+            let index = KeyedRandom::new(seed, "burnt", 0, round).below(workers.len() as u32);
+            let node = workers.remove(index as usize);
+            actions.push(at(WIPE_AT_US, Action::crash(node)));
+            actions.push(at(WIPE_AT_US, Action::Wipe(node)));
+        }
+        let mut run = trial_run(
+            &MAPREDUCE,
+            &[lab_setting::JOBS.preset(0), lab_setting::BLOCKS.preset(1)],
+            seed,
+            actions,
+        );
+        run.play_with_observer(WIPE_AT_US + 1, u64::MAX, |_, _| {});
+        let world = World::from(&run.head().world);
+        if !master(world).is_some_and(|master| master.is_placed) {
+            return TrialSample::Discarded;
+        }
+        let has_block = |disk: &Stable| disk.blocks.contains_key(&BlockId::Text(0));
+        let is_lost = !world.servers().any(|node| node.durable().is_some_and(has_block));
+        TrialSample::Value(f64::from(u8::from(is_lost)))
+    })
 }
 
 /// The slowdown that a straggler causes when backup tasks are disabled.
@@ -133,14 +129,14 @@ pub(super) const PRODUCTS: &[ProductPreset] = &[LOCAL, CLUSTER, MISSING_PAIRS];
 
 /// The conditions under which a Spark job fails or silently returns wrong counts.
 pub(super) static FAILURES: Experiment = experiment::SPARK_FAILURES.build(20, Vec::new, |_| {
-    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Fraction,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::Mean, share, strings::SPARK)],
-        trial: Box::new(move |seed| match run_with_kills(product, kills, seed) {
-            Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
-            None => TrialSample::Discarded,
-        }),
+    let line = |name: &str, product, kills, count: fn(JobOutcome) -> bool, share| {
+        let statistics = [ReportedStatistic::mean(share, strings::SPARK)];
+        TrialSeries::new(name, SampleUnit::Fraction, statistics, move |seed| {
+            match run_with_kills(product, kills, seed) {
+                Some(outcome) => TrialSample::Value(f64::from(u8::from(count(outcome)))),
+                None => TrialSample::Discarded,
+            }
+        })
     };
     let fails = |outcome: JobOutcome| outcome == JobOutcome::Failed;
     Ok(vec![

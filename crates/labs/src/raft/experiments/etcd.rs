@@ -58,11 +58,10 @@ fn all_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let seconds =
         |statistic, seconds: f64| ReportedStatistic::with_reference(statistic, seconds * 1e6, strings::ETCD);
     let without_leader = || vec![seconds(Statistic::MEDIAN, 1.25), seconds(Statistic::Max, 4.4)];
-    let series = |name: &str, statistics, product, fault| TrialSeries {
-        name: name.to_owned(),
-        measure: SampleUnit::Time,
-        statistics,
-        trial: Box::new(move |seed| measure_outage(seed, product, fault).0),
+    let series = |name: &str, statistics, product, fault| {
+        TrialSeries::new(name, SampleUnit::Time, statistics, move |seed| {
+            measure_outage(seed, product, fault).0
+        })
     };
     let terms = TrialSeries {
         name: "etcd, follower returns: terms".to_owned(),

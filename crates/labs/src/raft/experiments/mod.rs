@@ -136,7 +136,7 @@ fn wan_series(settings: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
             && servers == 5
             && settings.read(setting::LATENCY_US) == (30_000, 40_000)
             && settings.read(setting::ELECTION_TIMEOUT_US) == (300_000, 600_000);
-        let published = ReportedStatistic::with_reference(Statistic::Mean, 475_000.0, strings::CHAPTER_9);
+        let published = ReportedStatistic::mean(475_000.0, strings::CHAPTER_9);
         TrialSeries {
             name: format!("{down} / {servers} down"),
             measure: SampleUnit::Time,
@@ -259,7 +259,6 @@ impl Cluster {
         let delayed_boots =
             survivors.filter(|(_, arrival_us)| *arrival_us > 0).flat_map(|(server, arrival_us)| {
                 let node = NodeId::server(server as u16);
-
                 [after_boots(self.servers, 0, Action::crash(node)), at(arrival_us, Action::Restart(node))]
             });
         let sample = self.measure(self.run(seed, 1, delayed_boots.collect()), |state, step| {
@@ -294,17 +293,8 @@ impl Cluster {
     }
 
     /// Plays the run until `observe` returns a value or the trial limit is reached.
-    fn measure(&self, mut run: Run, mut observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> TrialSample {
-        let mut observed = None;
-        while observed.is_none() {
-            let played = run.play_with_observer(self.trial_limit_us, 64, |state, step| {
-                observed = observed.or_else(|| observe(state, step));
-            });
-            if played == 0 {
-                return observed
-                    .map_or(TrialSample::Censored(self.trial_limit_us as f64), TrialSample::Value);
-            }
-        }
-        observed.map_or(TrialSample::Discarded, TrialSample::Value)
+    fn measure(&self, mut run: Run, observe: impl FnMut(&SimState, &Step) -> Option<f64>) -> TrialSample {
+        let observed = run.play_until_found(self.trial_limit_us, observe);
+        observed.map_or(TrialSample::Censored(self.trial_limit_us as f64), TrialSample::Value)
     }
 }

@@ -98,12 +98,9 @@ fn series(
     reported: ReportedStatistic,
     trial: impl Fn(u64) -> Option<f64> + Send + Sync + 'static,
 ) -> TrialSeries {
-    TrialSeries {
-        name: name.to_owned(),
-        measure,
-        statistics: vec![reported],
-        trial: Box::new(move |seed| trial(seed).map_or(TrialSample::Discarded, TrialSample::Value)),
-    }
+    TrialSeries::new(name, measure, [reported], move |seed| {
+        trial(seed).map_or(TrialSample::Discarded, TrialSample::Value)
+    })
 }
 
 /// Measures commit latency after the only replica crashes.
@@ -143,7 +140,7 @@ pub(in crate::replication) static READ_AFTER_COMMIT: Experiment =
 
 fn stale_read_series(_: &Settings) -> Result<Vec<TrialSeries>, LocalizedText> {
     let read_series = |name, product, standbys: &'static [u16], reference, source| {
-        let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
+        let reported = ReportedStatistic::mean(reference, source);
         series(name, SampleUnit::Fraction, reported, move |seed| {
             Some(stale_read_rate(seed, product, standbys))
         })
@@ -187,7 +184,7 @@ fn stale_read_rate(seed: u64, product: &'static ProductPreset, standbys: &[u16])
 pub(in crate::replication) static LOST_AT_PROMOTION: Experiment =
     experiment::LOST_AT_PROMOTION.build(20, Vec::new, |_| {
         let share = |name, ask, reference, source| {
-            let reported = ReportedStatistic::with_reference(Statistic::Mean, reference, source);
+            let reported = ReportedStatistic::mean(reference, source);
             series(name, SampleUnit::Fraction, reported, move |seed| {
                 Some(f64::from(u8::from(lost_writes(seed, ask)? > 0)))
             })

@@ -66,12 +66,8 @@ fn series(
     (value, source): (f64, LocalizedText),
     trial: impl Fn(u64) -> f64 + Send + Sync + 'static,
 ) -> TrialSeries {
-    TrialSeries {
-        name: name.to_owned(),
-        measure,
-        statistics: vec![ReportedStatistic::with_reference(Statistic::MEDIAN, value, source)],
-        trial: Box::new(move |seed| TrialSample::Value(trial(seed))),
-    }
+    let statistics = [ReportedStatistic::with_reference(Statistic::MEDIAN, value, source)];
+    TrialSeries::new(name, measure, statistics, move |seed| TrialSample::Value(trial(seed)))
 }
 
 /// The fraction of keys that move when the server list changes.
