@@ -32,7 +32,7 @@ pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
 pub use panel::{PanelContent, PanelOptions, draw_frontier, panel};
 
 use crate::lab::i18n::Lang;
-use crate::lab::units::format_millis;
+use crate::lab::units::{format_millis, round_up};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;
@@ -54,19 +54,6 @@ pub const DEFAULT_WINDOW_US: u64 = 400_000;
 
 /// The minimum and maximum length of a window sized by step count, in microseconds.
 const WINDOW_BOUNDS_US: (u64, u64) = (1_000, 20_000_000);
-
-/// Rounds up to 1, 2 or 5 times a power of ten.
-fn round_up(number: u64) -> u64 {
-    let mut unit: u64 = 1;
-    loop {
-        for factor in [1, 2, 5] {
-            if unit.saturating_mul(factor) >= number {
-                return unit.saturating_mul(factor);
-            }
-        }
-        unit = unit.saturating_mul(10);
-    }
-}
 
 impl TimeWindow {
     /// Returns the length in microseconds, which is at least 1.

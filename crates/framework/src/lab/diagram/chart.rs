@@ -60,12 +60,6 @@ pub struct Chart<'a> {
     pub events: &'a [(u64, &'a str)],
 }
 
-/// Returns the smallest of 1, 2, 5, 10, 20, … that is at least `value`.
-fn round_up(value: u64) -> u64 {
-    let steps = (0..19).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
-    steps.into_iter().find(|&step| step >= value).unwrap_or(u64::MAX)
-}
-
 impl WidgetPainter<'_> {
     /// Draws a chart with its title, legend and scale, and returns the plot area. It needs about 120 × 50 px.
     pub fn chart(&mut self, mut rect: Rect, chart: &Chart<'_>) -> Rect {

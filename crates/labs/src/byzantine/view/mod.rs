@@ -13,11 +13,12 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::{General, Message};
 use faultscope_sim::InFlight;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use self::history::Attempts;
 use self::situation::Situation;
@@ -33,9 +34,7 @@ impl LabView for GeneralsModel {
     const STATE: StateFn<General> = fields::state;
 
     fn summary(&self, _: World<'_>, attempts: &Attempts, _: &Settings) -> Map<String, Value> {
-        let mut summary = Map::new();
-        summary.insert("messages".to_owned(), attempts.messages.into());
-        summary
+        merge_fields([json!({ "messages": attempts.messages })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

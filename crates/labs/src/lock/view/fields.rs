@@ -104,11 +104,7 @@ fn client_state(id: NodeId, client: &Client) -> Value {
         "primary": client.primary,
     });
     if let Some(service) = &client.service {
-        if let (Value::Object(object), Value::Object(session_fields)) =
-            (&mut state, crate::coordination::view::client_state(&service.client))
-        {
-            object.extend(session_fields);
-        }
+        state = merge_fields([state, crate::coordination::view::client_state(&service.client)]).into();
         state["service_step"] = json!(service.step);
         state["znode"] = json!(service.znode);
         state["watching"] = json!(service.watching);

@@ -10,12 +10,13 @@ use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
 use faultscope_scene::{Anchor, ColorToken, Rect};
 use faultscope_sim::{Action, InFlight};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use self::history::{Remark, Timelines};
 use self::money::Money;
@@ -135,9 +136,7 @@ impl LabView for RecoveryModel {
 
     /// Returns the `total` of the money in running branches, in flight and in cash, in dollars.
     fn summary(&self, world: World<'_>, _: &Timelines, _: &Settings) -> Map<String, Value> {
-        let mut figures = Map::new();
-        figures.insert("total".to_owned(), Money::new(world).total().into());
-        figures
+        merge_fields([json!({ "total": Money::new(world).total() })])
     }
 
     /// Shows a transfer as its amount and labels the other messages. Acknowledgements are background.

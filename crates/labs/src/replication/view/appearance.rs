@@ -1,6 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::appearance::{LogCell, NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::replication::{Client, Log, Manager, Server};
 
@@ -10,22 +10,13 @@ use crate::replication::{Node, World};
 
 /// Renders the tail of a log and the epoch colour.
 pub(super) fn log_appearance(log: &Log, epoch: u32, flushed: u64) -> NodeAppearance {
-    let mut newest: Vec<(u64, LogCell)> = (log.iter().rev().take(MAX_VISIBLE_CELLS))
-        .map(|(lsn, record)| {
-            let label = strings::record_label(record);
-            (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
-        })
-        .collect();
-    newest.reverse();
-    let (lsns, cells): (Vec<u64>, Vec<LogCell>) = newest.into_iter().unzip();
-    NodeAppearance {
-        epoch: epoch.into(),
-        epoch_label: format_epoch(epoch),
-        earlier_cells: lsns.first().map_or(0, |first| *first as usize - 1),
-        log_indices: Some(lsns),
-        cells,
-        ..NodeAppearance::default()
-    }
+    let cells = log.iter().rev().map(|(lsn, record)| {
+        let label = strings::record_label(record);
+        (lsn, LogCell { label, epoch: record.epoch.into(), is_tentative: lsn > flushed })
+    });
+    let tail = NodeAppearance::default().with_log(cells);
+    let earlier_cells = tail.log_indices.iter().flatten().next().map_or(0, |first| *first as usize - 1);
+    NodeAppearance { epoch: epoch.into(), epoch_label: format_epoch(epoch), earlier_cells, ..tail }
 }
 
 pub(super) fn server_appearance(

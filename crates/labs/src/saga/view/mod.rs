@@ -12,6 +12,7 @@ use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::saga::{
@@ -19,7 +20,7 @@ use faultscope_protocol::saga::{
 };
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
 use faultscope_sim::InFlight;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
 use self::history::{OrderHistory, OrderRecord};
@@ -149,12 +150,7 @@ impl LabView for SagaModel {
     fn summary(&self, world: World<'_>, _: &OrderHistory, _: &Settings) -> Map<String, Value> {
         let money = MoneyBreakdown::from_world(world);
         let price = world.params().map_or(0, |params| price(params.sellers));
-        let figures = [("price", price), ("total", money.sum()), ("in_transit", money.in_transit)];
-        let mut summary = Map::new();
-        for (key, amount) in figures {
-            summary.insert(key.to_owned(), amount.into());
-        }
-        summary
+        merge_fields([json!({ "price": price, "total": money.sum(), "in_transit": money.in_transit })])
     }
 
     /// Labels a message with its action and the change that it makes to the balance of its recipient.

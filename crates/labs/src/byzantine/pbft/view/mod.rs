@@ -14,12 +14,13 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, font};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
 use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
 use faultscope_sim::{Action, InFlight, Status};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use self::history::{Arrow, Column, Rounds};
 use self::layout::{Layout, tint};
@@ -39,16 +40,12 @@ impl LabView for PbftModel {
 
     fn summary(&self, _: World<'_>, rounds: &Rounds, _: &Settings) -> Map<String, Value> {
         let round = rounds.current();
-        let mut summary = Map::new();
-        for (key, count) in [
-            ("messages", round.arrows.len()),
-            ("pre_prepared", round.count(Stage::PrePrepared)),
-            ("prepared", round.count(Stage::Prepared)),
-            ("committed", round.count(Stage::Committed)),
-        ] {
-            summary.insert(key.to_owned(), count.into());
-        }
-        summary
+        merge_fields([json!({
+            "messages": round.arrows.len(),
+            "pre_prepared": round.count(Stage::PrePrepared),
+            "prepared": round.count(Stage::Prepared),
+            "committed": round.count(Stage::Committed),
+        })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, _: Lang) -> String {

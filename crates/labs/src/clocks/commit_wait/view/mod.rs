@@ -11,6 +11,7 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::{SettingKey, Settings};
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
@@ -35,17 +36,12 @@ impl LabView for CommitWaitModel {
     const STATE: StateFn<Server> = fields::state;
 
     fn summary(&self, _: World<'_>, exchange: &Exchange, _: &Settings) -> Map<String, Value> {
-        let figures = [
-            ("earliest_ms", exchange.post.map(|post| post.interval.earliest_us)),
-            ("post_ms", exchange.post.map(|post| post.timestamp_us)),
-            ("comment_ms", exchange.comment.map(|comment| comment.timestamp_us)),
-            ("wait_ms", exchange.wait_us()),
-        ];
-        let mut summary = Map::new();
-        for (key, time_us) in figures {
-            summary.insert(key.to_owned(), json!(time_us.map(millis)));
-        }
-        summary
+        merge_fields([json!({
+            "earliest_ms": exchange.post.map(|post| millis(post.interval.earliest_us)),
+            "post_ms": exchange.post.map(|post| millis(post.timestamp_us)),
+            "comment_ms": exchange.comment.map(|comment| millis(comment.timestamp_us)),
+            "wait_ms": exchange.wait_us().map(millis),
+        })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

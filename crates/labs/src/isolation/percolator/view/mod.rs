@@ -10,12 +10,13 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, font};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::interaction::Interaction;
+use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 use faultscope_sim::InFlight;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use self::history::Recent;
 use super::model::PercolatorModel;
@@ -32,9 +33,7 @@ impl LabView for PercolatorModel {
     const STATE: StateFn<Percolator> = fields::state;
 
     fn summary(&self, _: World<'_>, recent: &Recent, _: &Settings) -> Map<String, Value> {
-        let mut summary = Map::new();
-        summary.insert("total".to_owned(), recent.snapshot.map(|(_, [bob, joe])| bob + joe).into());
-        summary
+        merge_fields([json!({ "total": recent.snapshot.map(|(_, [bob, joe])| bob + joe) })])
     }
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {

@@ -35,7 +35,6 @@ fn role_name(node: Node<'_>) -> &'static str {
 }
 
 fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
-    let mut state = replica_state(&proposer.replica, None);
     let proposer_fields = json!({
         "phase": proposer.phase,
         "ballot": (proposer.ballot.round > 0).then_some(proposer.ballot),
@@ -47,10 +46,7 @@ fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
         "open": proposer.proposals.keys().collect::<Vec<_>>(),
         "waiting": proposer.waiting.len() as u64,
     });
-    if let (Value::Object(state), Value::Object(proposer_fields)) = (&mut state, proposer_fields) {
-        state.extend(proposer_fields);
-    }
-    state
+    merge_fields([replica_state(&proposer.replica, None), proposer_fields]).into()
 }
 
 fn replica_state(replica: &LogReplica, learner: Option<&Learner>) -> Value {
