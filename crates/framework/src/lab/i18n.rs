@@ -1,10 +1,13 @@
 //! Localised text, and the simulator strings that the page and the CLI share.
 
+use std::fmt::{Display, Write};
+
 use faultscope_sim::{
     Action, ActiveFault, FaultKind, InboxOrder, Latency, LatencyDistribution, LinkSelector, NodeAction,
     ParseError, ParseErrorKind, PropertyKind, Status, StepKind,
 };
 
+pub use crate::fill;
 use crate::strings;
 
 /// A user interface language.
@@ -38,7 +41,7 @@ impl Lang {
     }
 }
 
-/// A string in every supported language. [`LocalizedText::fill`] substitutes `{name}` placeholders.
+/// A string in every supported language. [`fill!`](crate::fill!) substitutes `{name}` placeholders.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LocalizedText {
     en: &'static str,
@@ -63,6 +66,29 @@ impl LocalizedText {
     pub fn fill(self, lang: Lang, values: &[(&str, &str)]) -> String {
         fill(self.get(lang), values)
     }
+
+    /// Like [`LocalizedText::fill`], for values of any type. It is usually called through [`fill!`](crate::fill!).
+    pub fn fill_display(self, lang: Lang, values: &[(&str, &dyn Display)]) -> String {
+        substitute(self.get(lang), values)
+    }
+}
+
+/// Returns a [`LocalizedText`] in one language, with its placeholders substituted. A name without a value stands for
+/// the variable of that name. Values implement [`Display`] and are borrowed.
+///
+/// ```
+/// # use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+/// const VOTES: LocalizedText = LocalizedText::new("{votes} of {all}", "{all} 票中的 {votes} 票");
+/// let votes = 3;
+/// assert_eq!(fill!(VOTES, Lang::En, votes, all = 2 * votes - 1), "3 of 5");
+/// ```
+#[macro_export]
+macro_rules! fill {
+    (@value $name:ident) => { &$name };
+    (@value $name:ident $value:expr) => { &$value };
+    ($template:expr, $lang:expr $(, $name:ident $(= $value:expr)?)+ $(,)?) => {
+        $template.fill_display($lang, &[$((stringify!($name), $crate::fill!(@value $name $($value)?))),+])
+    };
 }
 
 /// An owned string in every supported language.
@@ -89,20 +115,21 @@ impl LocalizedString {
 
 /// Replaces each `{name}` in `template` with its value. Unknown placeholders are left unchanged.
 pub fn fill(template: &str, values: &[(&str, &str)]) -> String {
+    substitute(template, values)
+}
+
+fn substitute(template: &str, values: &[(&str, impl Display)]) -> String {
     let mut filled = String::with_capacity(template.len() + 16);
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
         filled.push_str(before);
         match after.split_once('}') {
             Some((name, tail)) => {
-                match values.iter().find(|(known, _)| *known == name) {
-                    Some((_, value)) => filled.push_str(value),
-                    None => {
-                        filled.push('{');
-                        filled.push_str(name);
-                        filled.push('}');
-                    }
-                }
+                // Writing to a string cannot fail.
+                let _ = match values.iter().find(|(known, _)| *known == name) {
+                    Some((_, value)) => write!(filled, "{value}"),
+                    None => write!(filled, "{{{name}}}"),
+                };
                 rest = tail;
             }
             None => {
@@ -360,21 +387,18 @@ fn describe_zone_action(zone: u16, fault: NodeAction, lang: Lang) -> String {
 
 /// Briefly describes an active fault.
 pub fn describe_active_fault(fault: &ActiveFault, lang: Lang) -> String {
-    let localize = |text: LocalizedText, key: &str, value: &dyn std::fmt::Display| {
-        text.fill(lang, &[(key, &value.to_string())])
-    };
     match fault {
-        ActiveFault::Partition(cut) => localize(strings::ACTIVE_PARTITION, "cut", cut),
+        ActiveFault::Partition(cut) => fill!(strings::ACTIVE_PARTITION, lang, cut),
         ActiveFault::Network => strings::ACTIVE_NETWORK.get(lang).to_owned(),
         ActiveFault::Link { from, to } => {
-            localize(strings::ACTIVE_LINK, "link", &format_args!("{from}→{to}"))
+            fill!(strings::ACTIVE_LINK, lang, link = format_args!("{from}→{to}"))
         }
-        ActiveFault::Held(name) => localize(strings::ACTIVE_HELD, "name", name),
-        ActiveFault::Down(node) => localize(strings::ACTIVE_DOWN, "node", node),
-        ActiveFault::Paused(node) => localize(strings::ACTIVE_PAUSED, "node", node),
-        ActiveFault::Disk(node) => localize(strings::ACTIVE_DISK, "node", node),
-        ActiveFault::Clock(node) => localize(strings::ACTIVE_CLOCK, "node", node),
-        ActiveFault::Processor(node) => localize(strings::ACTIVE_PROCESSOR, "node", node),
+        ActiveFault::Held(name) => fill!(strings::ACTIVE_HELD, lang, name),
+        ActiveFault::Down(node) => fill!(strings::ACTIVE_DOWN, lang, node),
+        ActiveFault::Paused(node) => fill!(strings::ACTIVE_PAUSED, lang, node),
+        ActiveFault::Disk(node) => fill!(strings::ACTIVE_DISK, lang, node),
+        ActiveFault::Clock(node) => fill!(strings::ACTIVE_CLOCK, lang, node),
+        ActiveFault::Processor(node) => fill!(strings::ACTIVE_PROCESSOR, lang, node),
         ActiveFault::Lossy => strings::ACTIVE_LOSSY.get(lang).to_owned(),
     }
 }
