@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
 use serde_json::{Value, json};
 
@@ -83,7 +83,7 @@ fn write_gradescope(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> 
     let row = sole_row(book, args.student.as_deref(), lang);
     let mut remarks = match &row {
         Ok(row) => {
-            let owner = strings::HAND_IN_OF.fill(lang, &[("name", &row.card.work().name.to_string())]);
+            let owner = fill!(strings::HAND_IN_OF, lang, name = row.card.work().name);
             [vec![owner], notes(book, row, lang)].concat()
         }
         Err(reason) => vec![reason.clone()],
@@ -99,8 +99,7 @@ fn sole_row<'a>(book: &'a Gradebook, student: Option<&str>, lang: Lang) -> Resul
     match (&book.rows[..], student) {
         ([], _) => Err(strings::NO_HAND_IN.get(lang).to_owned()),
         ([row], Some(student)) if Name::new(student).as_ref() != Ok(&row.card.work().name) => {
-            Err(strings::OTHER_STUDENT
-                .fill(lang, &[("name", &row.card.work().name.to_string()), ("student", student)]))
+            Err(fill!(strings::OTHER_STUDENT, lang, name = row.card.work().name, student))
         }
         ([row], _) => Ok(row),
         _ => Err(strings::SEVERAL_HAND_INS.get(lang).to_owned()),

@@ -4,7 +4,7 @@
 //! presents commands as methods and derives its events from changes of the state.
 
 use faultscope_framework::analysis::verdict::PropertyResult;
-use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind};
+use faultscope_framework::lab::i18n::{Lang, describe_syntax_error_kind, fill};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::session::{CursorPosition, Session};
@@ -29,7 +29,7 @@ pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String
 
 fn run(controller: &mut Controller, command: &str) -> Result<(), String> {
     let lang = controller.environment.lang;
-    let invalid = || strings::INVALID_COMMAND.fill(lang, &[("command", command)]);
+    let invalid = || fill!(strings::INVALID_COMMAND, lang, command);
     let (verb, argument) = command.split_once(' ').unwrap_or((command, ""));
     let number = || argument.parse::<u64>().map_err(|_| invalid());
     let step_count = controller.lesson.state.lesson().map(|lesson| lesson.lesson().steps.len() as u64);
@@ -99,11 +99,10 @@ fn seek(controller: &mut Controller, move_cursor: impl FnOnce(&mut Session) -> b
     controller.hide_future();
     let notice = controller.notice.take();
     controller.on_cursor_moved(notice);
-    let step = controller.run.read().step().to_string();
     if has_arrived {
         Ok(())
     } else {
-        Err(strings::SEEK_STOPPED.fill(controller.environment.lang, &[("step", &step)]))
+        Err(fill!(strings::SEEK_STOPPED, controller.environment.lang, step = controller.run.read().step()))
     }
 }
 

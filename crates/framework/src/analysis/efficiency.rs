@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial};
 use crate::analysis::verdict::PropertyResult;
 use crate::lab::coding_task::{EfficiencyGoal, EfficiencyTest, OperationCost};
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::schema::{Settings, with_presets};
 use crate::lab::{Lab, code_setting};
 use crate::run::session::{Aliases, Session};
@@ -98,25 +98,21 @@ impl EfficiencyReport {
     /// Returns a line each for the conditions, the result and every goal.
     pub fn describe(&self, lang: Lang) -> Vec<String> {
         let figures = |messages: String, [median, max]: [String; 2]| {
-            strings::EFFICIENCY_FIGURES
-                .fill(lang, &[("messages", &messages), ("median", &median), ("max", &max)])
+            fill!(strings::EFFICIENCY_FIGURES, lang, messages, median, max)
         };
         // Rounding down keeps the figure on the same side of each goal as the exact value.
         let tenths = 10 * self.cost.messages / self.cost.operations.max(1);
         let latency = self.latency_ms.map_or(["?"; 2].map(str::to_owned), |ms| ms.map(|it| it.to_string()));
         let measured = figures(format!("{}.{}", tenths / 10, tenths % 10), latency);
         let result = match self.describe_failure(lang) {
-            Some(reason) => strings::EFFICIENCY_INVALID.fill(lang, &[("reason", &reason)]),
-            None => strings::EFFICIENCY_MEASURED.fill(lang, &[("figures", &measured)]),
+            Some(reason) => fill!(strings::EFFICIENCY_INVALID, lang, reason),
+            None => fill!(strings::EFFICIENCY_MEASURED, lang, figures = measured),
         };
         let goals = self.test.goals.iter().map(|goal| {
             let below = |limit| format!("< {limit}");
             let latency = [goal.median_latency_ms, goal.max_latency_ms].map(below);
             let text = if self.meets(goal) { strings::EFFICIENCY_MET } else { strings::EFFICIENCY_MISSED };
-            text.fill(
-                lang,
-                &[("goal", goal.id), ("figures", &figures(below(goal.messages_per_operation), latency))],
-            )
+            fill!(text, lang, goal = goal.id, figures = figures(below(goal.messages_per_operation), latency))
         });
         [self.test.conditions.get(lang).to_owned(), result].into_iter().chain(goals).collect()
     }

@@ -6,7 +6,7 @@ use faultscope_core::{NodeId, Outcome};
 use faultscope_sim::{Payload, Property, Run, Step, StepKind, World};
 use serde_json::{Value, json};
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::schema::{Preset, Setting, SettingValue, Settings, with_presets};
 use crate::lab::units::{format_seconds, format_time};
 use crate::lab::{Lab, Variant, code_setting};
@@ -223,8 +223,8 @@ impl OperationCost {
         let (mean, max) = (round(self.mean_latency_us()?), round(self.max_latency_us));
         let tenths = (10 * self.messages + self.operations / 2) / self.operations;
         Some([
-            strings::COST_MESSAGES.fill(lang, &[("count", &format!("{}.{}", tenths / 10, tenths % 10))]),
-            strings::COST_LATENCY.fill(lang, &[("mean", &mean), ("max", &max)]),
+            fill!(strings::COST_MESSAGES, lang, count = format!("{}.{}", tenths / 10, tenths % 10)),
+            fill!(strings::COST_LATENCY, lang, mean, max),
         ])
     }
 }

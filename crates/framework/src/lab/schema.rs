@@ -18,7 +18,7 @@ pub use self::list::SettingList;
 pub(crate) use self::preset::PresetValue;
 pub use self::preset::{Preset, with_presets};
 use crate::lab::code_setting;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::text_setting;
 use crate::lab::units::parse_duration_us;
 use crate::strings;
@@ -262,17 +262,19 @@ impl Setting {
             let (words, longest) =
                 (text_setting::word_count(&normalized), text_setting::longest_word_len(&normalized));
             let (expected, actual) = if words as u64 <= max_words {
-                let max = text_setting::MAX_WORD_LEN.to_string();
-                (strings::EXPECTED_WORD_LENGTH.fill(lang, &[("max", &max)]), longest)
+                (fill!(strings::EXPECTED_WORD_LENGTH, lang, max = text_setting::MAX_WORD_LEN), longest)
             } else {
                 (expected, words)
             };
-            return strings::EXPECTED_AND_ACTUAL
-                .fill(lang, &[("expected", &expected), ("actual", &actual.to_string())]);
+            return fill!(strings::EXPECTED_AND_ACTUAL, lang, expected, actual);
         }
         match self.suggestion(text) {
-            Some(suggestion) => strings::WITH_SUGGESTION
-                .fill(lang, &[("what", &expected), ("suggestion", &format!("{}={suggestion}", self.key))]),
+            Some(suggestion) => fill!(
+                strings::WITH_SUGGESTION,
+                lang,
+                what = expected,
+                suggestion = format!("{}={suggestion}", self.key)
+            ),
             None => expected,
         }
     }
@@ -287,14 +289,14 @@ impl Setting {
         match self.kind {
             SettingKind::Number { min, max, .. } => format!("{min}..{max}{unit}"),
             SettingKind::Range { min, max, .. } => {
-                strings::EXPECTED_RANGE.fill(lang, &[("range", &format!("{min}..{max}{unit}"))])
+                fill!(strings::EXPECTED_RANGE, lang, range = format!("{min}..{max}{unit}"))
             }
             SettingKind::Choice { options } => {
                 options.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(" | ")
             }
             SettingKind::Rules { ids } => format!("{NO_RULE} | {}", ids.join(" + ")),
             SettingKind::FreeText { max_words, .. } => {
-                strings::EXPECTED_WORDS.fill(lang, &[("max", &max_words.to_string())])
+                fill!(strings::EXPECTED_WORDS, lang, max = max_words)
             }
             SettingKind::Code => "starter | solution | js+… | wasm+…".to_owned(),
         }

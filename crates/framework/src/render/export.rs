@@ -45,7 +45,7 @@ use crate::analysis::assumptions::{self, AssumptionViolation};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
 use crate::lab::Lab;
 use crate::lab::appearance::RenderOptions;
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::impact::ImpactCount;
 use crate::lab::linearizability::{CallOutcome, KeyResult, history_event};
 use crate::lab::schema::SettingValue;
@@ -172,8 +172,7 @@ pub fn diagram_svg(session: &Session, options: &RenderOptions, theme: Theme) -> 
 /// Appends violated assumptions to the title, because an exported image has no verdict panel.
 fn with_assumption_note(mut scene: Scene, session: &Session, until_us: u64, lang: Lang) -> Scene {
     if let Some(violated) = assumptions::summarize(&assumptions::violations(session, until_us), lang) {
-        scene.label =
-            strings::SUMMARY_LABEL.fill(lang, &[("label", &scene.label), ("assumptions", &violated)]);
+        scene.label = fill!(strings::SUMMARY_LABEL, lang, label = scene.label, assumptions = violated);
     }
     scene
 }
@@ -559,8 +558,7 @@ impl RunSummary {
         lines.extend(assumptions::summarize(&self.assumption_violations, lang));
         lines.extend(self.format_unexcused(lang));
         for ImpactCount { label, count, total, .. } in &self.impact {
-            let values = [("count", &*count.to_string()), ("total", &*total.to_string())];
-            lines.push(self.format_field(*label, strings::SUMMARY_SHARE.fill(lang, &values), lang));
+            lines.push(self.format_field(*label, fill!(strings::SUMMARY_SHARE, lang, count, total), lang));
         }
         lines.extend(self.longest_gap.map(|(client, gap_us)| {
             self.format_field(
@@ -576,9 +574,11 @@ impl RunSummary {
             self.format_field(strings::SUMMARY_RUN, self.run.clone(), lang),
             self.format_field(
                 strings::SUMMARY_STEPS,
-                strings::SUMMARY_STEP_COUNT.fill(
+                fill!(
+                    strings::SUMMARY_STEP_COUNT,
                     lang,
-                    &[("steps", &self.steps.to_string()), ("time", &format_seconds(self.now_us))],
+                    steps = self.steps,
+                    time = format_seconds(self.now_us)
                 ),
                 lang,
             ),
@@ -599,7 +599,7 @@ impl RunSummary {
         let ids: Vec<&str> =
             violated.filter(|result| !self.is_excused(result)).map(|result| result.id).collect();
         (!ids.is_empty() && !self.assumption_violations.is_empty())
-            .then(|| strings::SUMMARY_NOT_EXCUSED.fill(lang, &[("ids", &ids.join(", "))]))
+            .then(|| fill!(strings::SUMMARY_NOT_EXCUSED, lang, ids = ids.join(", ")))
     }
 
     /// Names the claimed properties that are violated or, failing that, undecided.
@@ -610,8 +610,8 @@ impl RunSummary {
             listed.map(|result| result.id).collect::<Vec<_>>().join(", ")
         };
         match (claimed(PropertyVerdict::is_violated), claimed(PropertyVerdict::is_undecided)) {
-            (ids, _) if !ids.is_empty() => strings::SUMMARY_VIOLATED.fill(lang, &[("ids", &ids)]),
-            (_, ids) if !ids.is_empty() => strings::SUMMARY_UNDECIDED.fill(lang, &[("ids", &ids)]),
+            (ids, _) if !ids.is_empty() => fill!(strings::SUMMARY_VIOLATED, lang, ids),
+            (_, ids) if !ids.is_empty() => fill!(strings::SUMMARY_UNDECIDED, lang, ids),
             _ => strings::SUMMARY_NO_VIOLATION.get(lang).to_owned(),
         }
     }
@@ -622,9 +622,7 @@ impl RunSummary {
 
     fn format_messages(&self, lang: Lang) -> String {
         let text = strings::SUMMARY_MESSAGE_COUNT;
-        let entry = |(name, (sent, lost)): (&&str, &(u64, u64))| {
-            text.fill(lang, &[("name", name), ("sent", &sent.to_string()), ("lost", &lost.to_string())])
-        };
+        let entry = |(name, (sent, lost)): (&&str, &(u64, u64))| fill!(text, lang, name, sent, lost);
         let total = self.messages.values().fold((0, 0), |sum, entry| (sum.0 + entry.0, sum.1 + entry.1));
         let all = strings::SUMMARY_TOTAL;
         let mut parts = vec![entry((&all.get(lang), &total))];
@@ -633,7 +631,7 @@ impl RunSummary {
     }
 
     fn format_commands(&self, lang: Lang) -> String {
-        let mut line = strings::SUMMARY_COMMAND_COUNT.fill(lang, &[("given", &self.commands.to_string())]);
+        let mut line = fill!(strings::SUMMARY_COMMAND_COUNT, lang, given = self.commands);
         for (outcome, count) in &self.replies {
             line.push_str(&format!(", {count} {outcome}"));
         }
@@ -642,19 +640,16 @@ impl RunSummary {
 
     fn verdict_line(&self, result: &PropertyResult, lang: Lang) -> String {
         let label = result.verdict.title(result.mode).get(lang);
-        let mut line = strings::SUMMARY_VERDICT
-            .fill(lang, &[("id", result.id), ("word", label), ("count", &result.premises.to_string())]);
+        let mut line =
+            fill!(strings::SUMMARY_VERDICT, lang, id = result.id, word = label, count = result.premises);
         if let Some((step, at_us)) = result.verdict.step_and_time() {
-            line.push_str(
-                &strings::SUMMARY_AT_STEP
-                    .fill(lang, &[("step", &step.to_string()), ("time", &format_seconds(at_us))]),
-            );
+            line.push_str(&fill!(strings::SUMMARY_AT_STEP, lang, step, time = format_seconds(at_us)));
         }
         let found = result
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&strings::SUMMARY_REASON.fill(lang, &[("reason", &self.aliases.apply(&detail))]));
+            line.push_str(&fill!(strings::SUMMARY_REASON, lang, reason = self.aliases.apply(&detail)));
         }
         if !result.is_claimed {
             line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));

@@ -31,7 +31,7 @@ pub use model::{
 pub use navigation::{adjacent_step, nearest_step, receiving_step, sending_step};
 pub use panel::{PanelContent, PanelOptions, draw_frontier, panel};
 
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::{format_millis, round_up};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
@@ -124,13 +124,12 @@ pub struct TooManySteps {
 impl TooManySteps {
     /// Returns a localised message that suggests a shorter window.
     pub fn message(self, lang: Lang) -> String {
-        strings::SPACETIME_TOO_LARGE.fill(
+        fill!(
+            strings::SPACETIME_TOO_LARGE,
             lang,
-            &[
-                ("steps", &self.steps.to_string()),
-                ("limit", &MAX_STEPS.to_string()),
-                ("until", &format_millis(self.fits_until_us)),
-            ],
+            steps = self.steps,
+            limit = MAX_STEPS,
+            until = format_millis(self.fits_until_us)
         )
     }
 }

@@ -7,7 +7,7 @@ use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_protocol::coordination::{
     Client, ClientOperation, Message, OpResult, Role, Server, SessionId, SessionState, State, Znode,
 };
@@ -124,7 +124,7 @@ pub(crate) fn message_style(message: &Message, lang: Lang) -> MessageStyle {
         Message::Response { answer: OpResult::Created { path, .. }, .. } => with_znode("created", path),
         Message::Response { answer: OpResult::Children(names), .. } => {
             let text = if names.len() == 1 { strings::ONE_CHILD } else { strings::CHILDREN };
-            MessageStyle::labeled(text.fill(lang, &[("count", &names.len().to_string())]))
+            MessageStyle::labeled(fill!(text, lang, count = names.len()))
         }
         // Without a payload, the label is kept even when a whole herd is notified at once.
         Message::WatchEvent { .. } => MessageStyle::labeled(faultscope_core::Message::name(message)),
@@ -216,7 +216,7 @@ impl Ensemble<'_> {
             let (znode, owner) = (znode_label(&entry.path), entry.owner.to_string());
             let full = match znode.starts_with('#') {
                 true => format!("{znode} {owner}"),
-                false => self.terms.entry.fill(lang, &[("znode", &znode), ("owner", &owner)]),
+                false => fill!(self.terms.entry, lang, znode, owner),
             };
             let label = if font::CAPTION.width_of(&full) <= bounds.width { full } else { owner };
             let state = if index == 0 { ChipState::Emphasized } else { ChipState::Pending };

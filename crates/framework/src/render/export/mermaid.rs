@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use faultscope_sim::{Step, StepKind};
 
 use super::try_for_each_step;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::run::step_range::StepRange;
 use crate::strings;
@@ -65,14 +65,7 @@ pub fn mermaid(
 
 /// Formats the note that a diagram was truncated.
 pub fn ending(written: u64, last: u64, lang: Lang) -> String {
-    strings::MERMAID_TRUNCATED.fill(
-        lang,
-        &[
-            ("written", &written.to_string()),
-            ("last", &last.to_string()),
-            ("limit", &MAX_MERMAID_LEN.to_string()),
-        ],
-    )
+    fill!(strings::MERMAID_TRUNCATED, lang, written, last, limit = MAX_MERMAID_LEN)
 }
 
 fn utf16_len(text: &str) -> usize {

@@ -16,7 +16,7 @@ use super::model::{
 use super::{SpacetimeOptions, TimeWindow, arrows, x_within};
 use crate::lab::Lab;
 use crate::lab::appearance::Outline;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::units::{format_millis, format_thousands};
 use crate::run::session::Session;
 use crate::strings;
@@ -102,14 +102,13 @@ fn title(session: &Session, chart: &SpacetimeChart, options: &SpacetimeOptions) 
 }
 
 pub(super) fn window_title(session: &Session, window: TimeWindow, lang: Lang) -> String {
-    strings::SPACETIME_LABEL.fill(
+    fill!(
+        strings::SPACETIME_LABEL,
         lang,
-        &[
-            ("lab", session.lab().title.get(lang)),
-            ("variant", session.variant().info().id),
-            ("from", &format_millis(window.from_us)),
-            ("until", &format_millis(window.until_us)),
-        ],
+        lab = session.lab().title.get(lang),
+        variant = session.variant().info().id,
+        from = format_millis(window.from_us),
+        until = format_millis(window.until_us)
     )
 }
 

@@ -12,7 +12,7 @@ use faultscope_sim::{Payload, StepKind};
 
 use super::canvas::Canvas;
 use crate::lab::ConservedQuantity;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::run::session::Session;
 use crate::strings;
 
@@ -147,18 +147,16 @@ impl CutState {
     pub fn describe(&self, session: &Session, lang: Lang) -> String {
         let sum = self.totals.map(|(held, in_flight)| {
             let values = [held, in_flight, held + in_flight].map(|number| number.to_string());
-            strings::CUT_TOTAL
-                .fill(lang, &[("held", &values[0]), ("in_flight", &values[1]), ("sum", &values[2])])
+            fill!(strings::CUT_TOTAL, lang, held = &values[0], in_flight = &values[1], sum = &values[2])
         });
         let consistency = match self.orphans.first() {
             None => strings::CUT_CONSISTENT.get(lang).to_owned(),
-            Some(orphan) => strings::CUT_INCONSISTENT.fill(
+            Some(orphan) => fill!(
+                strings::CUT_INCONSISTENT,
                 lang,
-                &[
-                    ("to", &session.node_name(orphan.to, lang)),
-                    ("from", &session.node_name(orphan.from, lang)),
-                    ("message", &session.variant().describe_message(&orphan.body, true)),
-                ],
+                to = session.node_name(orphan.to, lang),
+                from = session.node_name(orphan.from, lang),
+                message = session.variant().describe_message(&orphan.body, true)
             ),
         };
         sum.unwrap_or_default() + &consistency

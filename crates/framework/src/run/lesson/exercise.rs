@@ -12,7 +12,7 @@ use super::miss::{MOVED, Miss, Situation};
 use super::model::{Goal, Offer};
 use super::placeholders::{self, Placeholder};
 use super::player::{Player, execute_directive};
-use crate::lab::i18n::{Lang, LocalizedString, describe_action};
+use crate::lab::i18n::{Lang, LocalizedString, describe_action, fill};
 use crate::run::predicate::Predicate;
 use crate::run::session::{CursorPosition, Session};
 use crate::strings;
@@ -305,9 +305,7 @@ impl Exercise {
         for key in placeholders::keys(text.get(lang)) {
             match Placeholder::evaluate(key, session, self.player.bindings(), lang) {
                 Placeholder::Lost(node) => {
-                    return Some(
-                        strings::NODE_IS_DOWN.fill(lang, &[("node", &session.node_name(node, lang))]),
-                    );
+                    return Some(fill!(strings::NODE_IS_DOWN, lang, node = session.node_name(node, lang)));
                 }
                 Placeholder::Unknown => return None,
                 Placeholder::Filled(_) | Placeholder::Literal => {}

@@ -18,7 +18,7 @@ use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
     Chart, Diagram, MessageStyle, NodeShape, Series, TimeAxis, Tint, font,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Message, REGISTRY, SERVER};
@@ -207,8 +207,7 @@ fn draw_charts(history: &BalanceHistory, diagram: &mut Diagram<'_>, mut rect: Re
     let traffic = history.traffic(now_us);
     let axis = TimeAxis::sliding(now_us, now_us.clamp(2_000_000, MAX_SPAN_US));
     let label = |&(_, id, is_crash): &(u64, NodeId, bool)| {
-        (if is_crash { strings::CRASHED } else { strings::RESTARTED })
-            .fill(lang, &[("node", &id.to_string())])
+        fill!(if is_crash { strings::CRASHED } else { strings::RESTARTED }, lang, node = id)
     };
     let has_labels = rect.height >= 80.0;
     let labels: Vec<String> =
@@ -258,7 +257,7 @@ fn draw_client(
     }
     let lang = diagram.lang();
     let mut widgets = diagram.widgets(node.id);
-    let count = |text: LocalizedText, count: u64| text.fill(lang, &[("count", &count.to_string())]);
+    let count = |text: LocalizedText, count: u64| fill!(text, lang, count);
     let load = match (client.rate, client.users) {
         (0, 0) => count(strings::SUCCEEDED, client.ok),
         (0, users) => count(strings::USERS, users.into()),

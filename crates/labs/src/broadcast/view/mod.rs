@@ -12,7 +12,7 @@ use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
@@ -42,7 +42,7 @@ impl LabView for BroadcastModel {
         let role = if is_sequencer { strings::VIEW_SEQUENCER } else { strings::VIEW_MEMBER }.get(lang);
         let remark = match node.machine().map_or(0, |process| process.queue.held_back().count()) {
             0 => String::new(),
-            count => strings::VIEW_HELD_BACK.fill(lang, &[("count", &count.to_string())]),
+            count => fill!(strings::VIEW_HELD_BACK, lang, count),
         };
         NodeAppearance { role: role.to_owned(), remark, ..NodeAppearance::default() }
     }
@@ -136,9 +136,12 @@ fn draw_hint(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         || hint.to_owned(),
         |message| {
             let name = strings::message_name(&message.body.id());
-            strings::VIEW_ON_ITS_WAY.fill(
+            fill!(
+                strings::VIEW_ON_ITS_WAY,
                 lang,
-                &[("message", &name), ("name", strings::process_name(message.to)), ("hint", hint)],
+                message = name,
+                name = strings::process_name(message.to),
+                hint
             )
         },
     );

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::byzantine::{COMMANDER, Order};
 use faultscope_scene::{ColorToken, Icon, Rect, Style, TextStyle};
@@ -41,7 +41,7 @@ pub(super) fn letter(id: NodeId) -> String {
 pub(super) fn name(id: NodeId, lang: Lang) -> String {
     match id {
         COMMANDER => strings::VIEW_COMMANDER.get(lang).to_owned(),
-        _ => strings::VIEW_GENERAL.fill(lang, &[("letter", &letter(id))]),
+        _ => fill!(strings::VIEW_GENERAL, lang, letter = letter(id)),
     }
 }
 
@@ -58,8 +58,7 @@ pub(super) fn decision_text(situation: Situation<'_>, id: NodeId, lang: Lang) ->
         return action.to_owned();
     }
     let (votes, against) = situation.votes(id, order);
-    strings::VIEW_VOTES
-        .fill(lang, &[("action", action), ("votes", &votes.to_string()), ("against", &against.to_string())])
+    fill!(strings::VIEW_VOTES, lang, action, votes, against)
 }
 
 /// Draws an order's icon, followed by `text` if that fits.
@@ -109,7 +108,7 @@ pub(super) fn draw_values(diagram: &mut Diagram<'_>, rect: Rect, situation: Situ
                 COMMANDER => strings::VIEW_THE_COMMANDER.get(lang).to_owned(),
                 _ => letter(from),
             };
-            let full = strings::VIEW_FROM.fill(lang, &[("source", &source)]);
+            let full = fill!(strings::VIEW_FROM, lang, source);
             let choices = [&*full, &source, &short_name(from, lang)];
             let line = cell.take_top((cell.height / 3.0).max(13.0));
             widgets.first_fitting(line, &choices, font, ColorToken::Quiet);
@@ -196,8 +195,13 @@ pub(super) fn draw_switch(
             // A move in an exercise is a single action.
             let is_move = diagram.options.exercise_verbs.is_some();
             let actions = if is_move { vec![change] } else { send_again(situation, Some(change)) };
-            let label = strings::VIEW_TELL
-                .fill(lang, &[("traitor", &name(traitor, lang)), ("to", &name(to, lang)), ("order", text)]);
+            let label = fill!(
+                strings::VIEW_TELL,
+                lang,
+                traitor = name(traitor, lang),
+                to = name(to, lang),
+                order = text
+            );
             diagram.hotspot(None, half, Hotspot::new(label, Interaction::Act(actions)));
         }
     }

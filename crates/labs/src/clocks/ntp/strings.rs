@@ -1,5 +1,6 @@
 //! Localised strings generated from `ntp.i18n`.
 
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
 
@@ -23,5 +24,5 @@ pub(super) fn with_millis(
     time_us: i64,
     lang: faultscope_framework::lab::i18n::Lang,
 ) -> String {
-    text.fill(lang, &[("ms", &millis(time_us))])
+    fill!(text, lang, ms = millis(time_us))
 }

@@ -1,7 +1,7 @@
 //! The cards below the timelines, which compare two events and explain the timestamp of a receipt.
 
 use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_protocol::clocks::logical::{Comparison, Params, Rule, Timestamp, Vector};
 use faultscope_scene::{ColorToken, Rect, Style, TextStyle};
 
@@ -97,7 +97,7 @@ pub(super) fn draw_comparison(
         _ => (strings::ANSWER_CONCURRENT, CONCURRENT),
     };
     let answer = answer.fill(lang, &names);
-    let flagged = strings::WRONG_TIMESTAMPS.fill(lang, &[("answer", &answer)]);
+    let flagged = fill!(strings::WRONG_TIMESTAMPS, lang, answer);
     let (implied, verdict) = match (diagram.options.is_question_open, is_wrong) {
         (true, _) => ("", Verdict("?", ColorToken::InkSoft)),
         (_, true) => (implied.get(lang), Verdict(&flagged, ColorToken::Danger)),

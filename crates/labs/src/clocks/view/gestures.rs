@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::clocks::logical::{EventKind, Vector};
 use faultscope_scene::{ColorToken, Rect, Style};
@@ -134,7 +135,7 @@ pub(super) fn add_slots(
         } else {
             format!("{}.{:03} ms", slot.at_us / 1000, slot.at_us % 1000)
         };
-        let label = label.fill(lang, &[("process", process_name(slot.process)), ("time", &time)]);
+        let label = fill!(label, lang, process = process_name(slot.process), time);
         diagram.hotspot(None, slot.bounds, Hotspot::new(label, interaction).draggable(slot.selection()));
         if diagram.is_hovered(slot.bounds) {
             target = Some(*slot);
@@ -193,10 +194,7 @@ pub(super) fn add_events(diagram: &mut Diagram<'_>, layout: &Layout<'_>, world: 
             }
             _ => (strings::SELECT_EVENT, vec![EVENTS, entry.id]),
         };
-        let label = label.fill(
-            diagram.lang(),
-            &[("event", &entry.name()), ("timestamp", &entry.event.timestamp.to_string())],
-        );
+        let label = fill!(label, diagram.lang(), event = entry.name(), timestamp = entry.event.timestamp);
         let process = entry.event.process;
         let is_latest = !layout.events().any(|(other, at)| other.event.process == process && at > offset);
         let drag_selection = slots

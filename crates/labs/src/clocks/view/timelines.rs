@@ -1,6 +1,7 @@
 //! The processes' timelines, with their events and messages.
 
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_protocol::clocks::logical::{EventKind, process_index};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
@@ -161,7 +162,7 @@ fn draw_event(
             vector,
         );
     } else if timestamp.hybrid().is_some() {
-        let text = strings::CLOCK_READING.fill(lang, &[("time", &(entry.wall_us / 1000).to_string())]);
+        let text = fill!(strings::CLOCK_READING, lang, time = entry.wall_us / 1000);
         widgets.text(
             Rect::from_center(center, 70.0, 14.0),
             &text,

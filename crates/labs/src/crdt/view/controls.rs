@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings};
 use faultscope_protocol::crdt::{DataType, Kind, Message, REPLICAS, Rule};
@@ -107,7 +107,7 @@ pub(super) fn set_automatic(frame: &Frame<'_>, is_on: bool) -> Vec<Action> {
 
 /// Creates a hotspot whose label names the device.
 pub(super) fn on_device(frame: &Frame<'_>, id: NodeId, action: &str, interaction: Interaction) -> Hotspot {
-    let label = text::ON_DEVICE.fill(frame.lang, &[("name", strings::replica_name(id)), ("action", action)]);
+    let label = fill!(text::ON_DEVICE, frame.lang, name = strings::replica_name(id), action);
     Hotspot::new(label, interaction)
 }
 

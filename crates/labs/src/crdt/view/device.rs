@@ -5,6 +5,7 @@
 
 use faultscope_core::{Command as _, NodeId};
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::crdt::{
     Character, Command, Data, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
@@ -104,7 +105,7 @@ impl Screen<'_> {
             }
             _ => return None,
         };
-        Some(template.fill(self.frame.lang, &[("count", &count.to_string())]))
+        Some(fill!(template, self.frame.lang, count))
     }
 
     /// Draws a limit that has been reached, an operation that has arrived too early, or else the name of the data.
@@ -118,8 +119,7 @@ impl Screen<'_> {
         {
             let template =
                 if params.is_enabled(Rule::CausalDelivery) { text::HELD_BACK } else { text::OVERTOOK };
-            let notice =
-                template.fill(lang, &[("tag", &early.tag.to_string()), ("missing", &missing.to_string())]);
+            let notice = fill!(template, lang, tag = early.tag, missing);
             widgets.text(rect, &notice, font::TITLE, ColorToken::Warn);
         } else if self.is_inline && matches!(self.state.data, Data::PlainSet(_)) {
             stored::draw(&mut widgets, rect, self.frame, self.state);
@@ -271,7 +271,7 @@ impl Screen<'_> {
                 );
             }
             cursors[device] = key;
-            let label = text::PLACE_CURSOR.fill(lang, &[("index", &at.to_string())]);
+            let label = fill!(text::PLACE_CURSOR, lang, index = at);
             if let Some(hotspot) = self.hotspot(&label, Interaction::Select(cursors.clone())) {
                 let width = if character.is_some() { cell.width } else { field.right() - cell.x };
                 diagram.hotspot(self.id, Rect { width, ..cell }, hotspot);

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, Lanes, Tint, Vote, VoteState, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
 use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
@@ -96,10 +96,10 @@ impl PeerEvidence<'_> {
             false => (past, font::CAPTION.end(), ColorToken::InkSoft, future),
         };
         let silence = format_whole_millis(now_us.saturating_sub(set_us));
-        let silent = strings::SILENT_FOR.fill(lang, &[("time", &silence)]);
+        let silent = fill!(strings::SILENT_FOR, lang, time = silence);
         widgets.first_fitting(silence_space, &[&silent, &silence], silence_font, color);
         let length = format_whole_millis(fires_us.saturating_sub(set_us));
-        let timeout = strings::TIMEOUT_OF.fill(lang, &[("time", &length)]);
+        let timeout = fill!(strings::TIMEOUT_OF, lang, time = length);
         let width = font::CAPTION.width_of(&timeout).min(timeout_space.width);
         let label = Rect { x: timeout_x - width / 2.0, width, ..labels }.moved_into(timeout_space);
         let choices = [timeout.as_str(), &length];
@@ -124,10 +124,8 @@ impl PeerEvidence<'_> {
         };
         widgets.tally(results, &(0..PING_WINDOW).rev().map(result).collect::<Vec<_>>(), 0);
         let (streak, limit) = (self.view.checks.trailing_ones().min(self.params.misses), self.params.misses);
-        let streak = strings::CONSECUTIVE_MISSES
-            .fill(lang, &[("count", &streak.to_string()), ("limit", &limit.to_string())]);
-        let window =
-            strings::WINDOW_MISSES.fill(lang, &[("count", &self.view.checks.count_ones().to_string())]);
+        let streak = fill!(strings::CONSECUTIVE_MISSES, lang, count = streak, limit);
+        let window = fill!(strings::WINDOW_MISSES, lang, count = self.view.checks.count_ones());
         widgets.first_fitting(
             counts,
             &[&format!("{streak} · {window}"), &streak],
@@ -152,8 +150,7 @@ impl PeerEvidence<'_> {
         let limit = (Point::new(plot.x, y(threshold)), Point::new(plot.right(), y(threshold)));
         widgets.pen().line(limit.0, limit.1, Style::stroke(ColorToken::Danger, 1.0).dashed(4.0, 3.0));
         widgets.pen().line(plot.at(0.0, 1.0), plot.at(1.0, 1.0), Style::stroke(ColorToken::Rule, 1.0));
-        let label =
-            strings::THRESHOLD_OF.fill(lang, &[("phi", &format_scaled(self.params.threshold.into(), 1))]);
+        let label = fill!(strings::THRESHOLD_OF, lang, phi = format_scaled(self.params.threshold.into(), 1));
         let below = Rect { y: limit.0.y + 1.0, height: (plot.bottom() - limit.0.y - 4.0).min(14.0), ..plot };
         widgets.first_fitting(below, &[&label], font::CAPTION, ColorToken::Quiet);
         for at_us in self.history.arrivals_us(self.peer).filter(|&at_us| scroll.contains(at_us)) {
@@ -187,7 +184,7 @@ impl PeerEvidence<'_> {
         });
         if let Some(view) = second {
             let (observer, phi) = (SECOND_OBSERVER.to_string(), format_phi(view));
-            let label = strings::PHI_AT.fill(lang, &[("observer", &observer), ("phi", &phi)]);
+            let label = fill!(strings::PHI_AT, lang, observer, phi);
             let used = widgets.first_fitting(
                 side,
                 &[&label, &format!("{observer}: {phi}")],

@@ -14,7 +14,7 @@ use faultscope_core::collections::VecSet;
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
@@ -144,7 +144,7 @@ fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
 /// Fills `few` with the ids as `{who}` or, if there are too many, `many` with their `{count}`.
 fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, lang: Lang) -> String {
     if ids.len() > MAX_LISTED {
-        return many.fill(lang, &[("count", &ids.len().to_string())]);
+        return fill!(many, lang, count = ids.len());
     }
-    few.fill(lang, &[("who", &ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))])
+    fill!(few, lang, who = ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))
 }

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_protocol::failover::{Client, Site};
 
 use super::format_epoch;
@@ -10,7 +10,7 @@ use crate::failover::{Node, World, query, strings};
 
 /// Returns the name of a site, such as "Site 1".
 pub(super) fn site_name(site: NodeId, lang: Lang) -> String {
-    strings::SITE.fill(lang, &[("number", &site.number().to_string())])
+    fill!(strings::SITE, lang, number = site.number())
 }
 
 pub(super) fn in_epoch(epoch: u32) -> NodeAppearance {
@@ -24,7 +24,7 @@ pub(super) fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lan
         None => (Outline::Plain, strings::STANDBY),
     };
     let peer = site_name(query::peer_of(node.id), lang);
-    let about_peer = |text: LocalizedText| (text.fill(lang, &[("site", &peer)]), Severity::Warn);
+    let about_peer = |text: LocalizedText| (fill!(text, lang, site = peer), Severity::Warn);
     let is_blocked = query::blocking_peer(world, node).is_some();
     let (remark, severity) = match site.leading {
         Some(_) if query::is_split_brain(world) => {
@@ -54,9 +54,5 @@ pub(super) fn client_appearance(client: &Client, lang: Lang) -> NodeAppearance {
         (None, Some(write)) => (strings::DONE, write, Severity::Normal),
         (None, None) => return NodeAppearance::default(),
     };
-    NodeAppearance {
-        remark: text.fill(lang, &[("write", &write.to_string())]),
-        severity,
-        ..NodeAppearance::default()
-    }
+    NodeAppearance { remark: fill!(text, lang, write), severity, ..NodeAppearance::default() }
 }

@@ -15,7 +15,7 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{
     Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
@@ -224,10 +224,8 @@ fn draw_witness(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
         ColorToken::Ink,
     );
     let (text, color) = match witness.candidate {
-        Some(_) => (strings::PROBING.fill(lang, &[("site", &site)]), ColorToken::Warn),
-        None => {
-            (strings::EPOCH.fill(lang, &[("epoch", &witness.view.epoch.to_string())]), ColorToken::InkSoft)
-        }
+        Some(_) => (fill!(strings::PROBING, lang, site), ColorToken::Warn),
+        None => (fill!(strings::EPOCH, lang, epoch = witness.view.epoch), ColorToken::InkSoft),
     };
     widgets.text(inside, &text, font::CAPTION, color);
 }
@@ -267,7 +265,7 @@ fn draw_client(world: World<'_>, diagram: &mut Diagram<'_>, node: Node<'_>, rect
     let Some(site) = client.site else { return };
     let name = site_name(site, lang);
     let cached = if client.is_fresh { strings::CACHED } else { strings::CACHE_EXPIRED };
-    let choices = [&*cached.fill(lang, &[("site", &name)]), &format!("→ {name}"), &name];
+    let choices = [&*fill!(cached, lang, site = name), &format!("→ {name}"), &name];
     widgets.first_fitting(
         inside.take_top(line_height),
         &choices,

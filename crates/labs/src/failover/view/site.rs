@@ -3,6 +3,7 @@
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::view::LabView;
 use faultscope_protocol::replication::{Log, Record, Write};
 use faultscope_scene::{ColorToken, Icon, Rect, Style};
@@ -99,8 +100,8 @@ pub(super) fn draw_site(
         let texts = [strings::LOST_LONG.get(lang), strings::LOST_SHORT.get(lang)];
         draw_bracket(&mut widgets, note, extent, &texts, ColorToken::Danger);
     } else if is_active && shows_losses && history.lost_count > 0 {
-        let list = strings::MISSING.fill(lang, &[("orders", &list_orders(history))]);
-        let count = strings::MISSING_COUNT.fill(lang, &[("count", &history.lost_count.to_string())]);
+        let list = fill!(strings::MISSING, lang, orders = list_orders(history));
+        let count = fill!(strings::MISSING_COUNT, lang, count = history.lost_count);
         let mut place = note;
         if window.indices().contains(&(history.takeover_lsn + 1)) {
             let x = window.edge_x(block, history.takeover_lsn + 1);

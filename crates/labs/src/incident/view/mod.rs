@@ -15,7 +15,7 @@ use faultscope_core::collections::sort_by_key;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::on_call_console::{OnCallConsole, OnCallLogEntry};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
@@ -63,7 +63,7 @@ impl LabView for IncidentModel {
             received_us: *at_us,
             is_alert: false,
             from: id,
-            text: strings::COMMAND_SENT.fill(lang, &[("command", &strings::operator_action(action, lang))]),
+            text: fill!(strings::COMMAND_SENT, lang, command = strings::operator_action(action, lang)),
             severity: Severity::Warn,
         });
         let mut lines: Vec<OnCallLogEntry> = received.chain(entered).collect();
@@ -80,7 +80,7 @@ impl LabView for IncidentModel {
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let counted = |text: LocalizedText, count: u32| text.fill(lang, &[("count", &count.to_string())]);
+        let counted = |text: LocalizedText, count: u32| fill!(text, lang, count);
         let (remark, severity) = match node.machine().zip(node.params()) {
             Some((IncidentNode::Balancer(_), params)) => {
                 let policy =

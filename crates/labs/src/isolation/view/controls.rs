@@ -2,6 +2,7 @@
 
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::text_setting;
@@ -155,7 +156,7 @@ pub(super) fn draw_session_buttons(
     if session.has_ended() {
         button(diagram, whole, &[text::AGAIN.get(lang), "↻"], Command::Retry);
     } else if let Some(blocker) = blocker {
-        let label = text::WAITS_FOR.fill(lang, &[("name", &frame.story.actor(blocker))]);
+        let label = fill!(text::WAITS_FOR, lang, name = frame.story.actor(blocker));
         diagram.widgets(node.id).chip(whole.inset(1.0, 1.0), &Chip::new(label, Tint::Warn));
     } else if let Some(next) = &session.next {
         let short = format!(
@@ -166,7 +167,7 @@ pub(super) fn draw_session_buttons(
                 story::keyword(next).to_owned()
             }
         );
-        let full = text::RUN_NEXT.fill(lang, &[("statement", &short)]);
+        let full = fill!(text::RUN_NEXT, lang, statement = short);
         button(
             diagram,
             if is_exercise { whole } else { main },

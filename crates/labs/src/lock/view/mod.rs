@@ -16,7 +16,7 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
 };
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::lock::{
@@ -152,7 +152,7 @@ impl LabView for LockModel {
             }
             Message::Read { owner, token } => with_token(strings::READ.get(lang).to_owned(), owner, token),
             Message::Write { owner, token, value } => {
-                with_token(strings::WRITE.fill(lang, &[("value", &value.to_string())]), owner, token)
+                with_token(fill!(strings::WRITE, lang, value), owner, token)
             }
             Message::Value { owner, value: read } => {
                 MessageStyle::labeled(strings::VALUE.get(lang)).with_payload(value(read, owner))
@@ -346,13 +346,13 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
     // A rejection is shown only while its comparison is with the counter's current token.
     let rejected = history.rejected.filter(|rejection| rejection.highest_token == resource.highest_token);
     let (rule, rule_color) = match rejected {
-        Some(Rejection { token, .. }) => {
-            let values = [("token", &*token.to_string()), ("highest", &seen)];
-            ([strings::REJECTED.fill(lang, &values), format!("{token} < {seen}")], ColorToken::Danger)
-        }
+        Some(Rejection { token, .. }) => (
+            [fill!(strings::REJECTED, lang, token, highest = seen), format!("{token} < {seen}")],
+            ColorToken::Danger,
+        ),
         None if resource.highest_token > 0 => {
             let texts = [strings::ACCEPTS, strings::ACCEPTS_SHORT];
-            (texts.map(|text| text.fill(lang, &[("highest", &seen)])), ColorToken::Ink)
+            (texts.map(|text| fill!(text, lang, highest = seen)), ColorToken::Ink)
         }
         None => (Default::default(), ColorToken::Ink),
     };
@@ -374,8 +374,10 @@ fn draw_counter(history: &History, diagram: &mut Diagram<'_>, node: Node<'_>, re
         }
     };
     if has_lost {
-        let count = (resource.acknowledged - resource.counter).to_string();
-        line([lost, strings::LOST_COUNT.fill(lang, &[("lost", &count)])], ColorToken::Danger);
+        line(
+            [lost, fill!(strings::LOST_COUNT, lang, lost = resource.acknowledged - resource.counter)],
+            ColorToken::Danger,
+        );
     }
     line(rule, rule_color);
     let color = if has_lost { ColorToken::Danger } else { ColorToken::Ink };

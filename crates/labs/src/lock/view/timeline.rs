@@ -1,6 +1,7 @@
 //! The timeline: one row for the service's grants, and one per client for when it believed that it held the lock.
 
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Lanes, Tint, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_protocol::lock::Params;
 use faultscope_scene::{ColorToken, Rect, Style};
 
@@ -77,7 +78,7 @@ pub(super) fn draw(world: World<'_>, history: &History, diagram: &mut Diagram<'_
         let row = clients.lane(index);
         let row = row.inset(0.0, (0.08 * row.height).min(1.5));
         if has_row_labels {
-            let label = strings::BELIEVES.fill(lang, &[("client", &client.id.to_string())]);
+            let label = fill!(strings::BELIEVES, lang, client = client.id);
             widgets.text(labels.row(index, count, 0.0), &label, font::CAPTION, ColorToken::InkSoft);
             widgets.lane(&clients, index, ColorToken::Hair);
         }

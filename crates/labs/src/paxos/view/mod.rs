@@ -10,7 +10,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
@@ -47,7 +47,7 @@ impl LabView for PaxosModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let with_value = |text: LocalizedText, value: u32| text.fill(lang, &[("value", &value.to_string())]);
+        let with_value = |text: LocalizedText, value: u32| fill!(text, lang, value);
         let appearance = match node.machine() {
             Some(Paxos::Proposer(proposer)) => proposer_appearance(proposer, lang),
             Some(Paxos::Acceptor(acceptor)) => {
@@ -172,13 +172,9 @@ fn wrong_chip(value: u32) -> Chip {
 
 impl DiagramSource for PaxosDiagramSource<'_> {
     fn headline(&self) -> (String, String, Tint) {
-        let instance =
-            strings::INSTANCE.fill(self.lang, &[("instance", &self.history.instance().to_string())]);
+        let instance = fill!(strings::INSTANCE, self.lang, instance = self.history.instance());
         let fill = |text: LocalizedText, first: &Vote, second: &Vote| {
-            text.fill(
-                self.lang,
-                &[("first", &first.value.to_string()), ("second", &second.value.to_string())],
-            )
+            fill!(text, self.lang, first = first.value, second = second.value)
         };
         match self.history.chosen() {
             [] => (strings::NOTHING_CHOSEN.get(self.lang).to_owned(), instance, Tint::Neutral),
@@ -195,7 +191,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
             let text = if value == attempt.own { strings::OWN_VALUE } else { strings::ADOPTED };
             let chip =
                 vote_chip(Vote { ballot: attempt.progress.ballot, value }).pending_if(!self.is_chosen(value));
-            CaptionedValue { chip, caption: text.fill(self.lang, &[("own", &attempt.own.to_string())]) }
+            CaptionedValue { chip, caption: fill!(text, self.lang, own = attempt.own) }
         });
         (attempt.map(|attempt| &attempt.progress), self.learned(id).or(proposed))
     }
@@ -214,7 +210,7 @@ impl DiagramSource for PaxosDiagramSource<'_> {
                 [_, second] if self.is_violated && second.value == vote.value => wrong_chip(vote.value),
                 _ => vote_chip(vote).pending_if(!self.is_chosen(vote.value)),
             },
-            caption: strings::IN_BALLOT.fill(self.lang, &[("ballot", &vote.ballot.to_string())]),
+            caption: fill!(strings::IN_BALLOT, self.lang, ballot = vote.ballot),
         });
         StoredValues::Value(accepted.or_else(|| self.learned(id)))
     }

@@ -7,7 +7,7 @@ mod anomalies;
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
 use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};
 use serde_json::Value;
@@ -89,8 +89,7 @@ impl Tracer<'_> {
         };
         let request = match exchange.request.operation {
             Operation::Send { key } => {
-                let message = message_id(exchange.op).to_string();
-                strings::TRACE_SEND.fill(self.lang, &[("message", &message), ("key", &key.to_string())])
+                fill!(strings::TRACE_SEND, self.lang, message = message_id(exchange.op), key)
             }
             operation => strings::operation(&operation, self.lang),
         };

@@ -11,7 +11,7 @@ use faultscope_core::{Message as _, NodeId};
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_scene::{ColorToken, Rect};
@@ -165,15 +165,12 @@ fn describe(
         (Answer::Messages(_), _) if !missing.is_empty() => {
             let list: Vec<String> = missing.iter().take(3).map(u64::to_string).collect();
             let list = list.join(", ") + if missing.len() > 3 { ", …" } else { "" };
-            (strings::LACKS.fill(lang, &[("messages", &list)]), Tint::Warn)
+            (fill!(strings::LACKS, lang, messages = list), Tint::Warn)
         }
-        (Answer::Messages(messages), _) => {
-            (strings::HAS_ALL.fill(lang, &[("count", &messages.len().to_string())]), Tint::Ok)
+        (Answer::Messages(messages), _) => (fill!(strings::HAS_ALL, lang, count = messages.len()), Tint::Ok),
+        (Answer::Value(value), Operation::ReadCounter) if value < sum => {
+            (fill!(strings::BEHIND, lang, value, sum), Tint::Warn)
         }
-        (Answer::Value(value), Operation::ReadCounter) if value < sum => (
-            strings::BEHIND.fill(lang, &[("value", &value.to_string()), ("sum", &sum.to_string())]),
-            Tint::Warn,
-        ),
         (Answer::Value(value), Operation::ReadKey { key }) => (format!("k{key} = {value}"), Tint::Neutral),
         (Answer::Missing, Operation::ReadKey { key }) => (format!("k{key} = ∅"), Tint::Neutral),
         (Answer::Done, Operation::Write { key, value } | Operation::CompareAndSet { key, to: value, .. }) => {
@@ -199,8 +196,8 @@ fn describe_answer(answer: &Answer, lang: Lang) -> String {
         Answer::Missing => "∅".to_owned(),
         Answer::Mismatch => strings::MISMATCH.get(lang).to_owned(),
         Answer::Leader { term, leader } => format!("{} (T{term})", leader_name(*leader)),
-        Answer::Error(code) => strings::ERROR_CODE.fill(lang, &[("code", &code.to_string())]),
-        Answer::Offset(offset) => strings::OFFSET.fill(lang, &[("offset", &offset.to_string())]),
+        Answer::Error(code) => fill!(strings::ERROR_CODE, lang, code),
+        Answer::Offset(offset) => fill!(strings::OFFSET, lang, offset),
         Answer::Records(logs) => describe_records(logs),
         Answer::Offsets(offsets) => offsets.to_string(),
         Answer::Accesses(accesses) => accesses.to_string(),

@@ -14,7 +14,7 @@ use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font, layout,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::queue::{
@@ -68,14 +68,13 @@ impl LabView for QueueModel {
         match (node.machine(), node.durable()) {
             (Some(Queue::Controller(controller)), _) => controller_appearance(controller, lang),
             (Some(Queue::Broker(broker)), _) => broker_appearance(world, node, broker, lang),
-            (Some(Queue::Producer(producer)), _) => {
-                let count = producer.unacked.len().to_string();
-                summary(strings::PRODUCER, strings::UNACKNOWLEDGED.fill(lang, &[("count", &count)]))
-            }
-            (Some(Queue::Consumer(consumer)), _) => summary(
-                strings::CONSUMER,
-                strings::TOTAL.fill(lang, &[("sum", &consumer.app_state.sum.to_string())]),
+            (Some(Queue::Producer(producer)), _) => summary(
+                strings::PRODUCER,
+                fill!(strings::UNACKNOWLEDGED, lang, count = producer.unacked.len()),
             ),
+            (Some(Queue::Consumer(consumer)), _) => {
+                summary(strings::CONSUMER, fill!(strings::TOTAL, lang, sum = consumer.app_state.sum))
+            }
             (None, Some(Stable::Broker { logs, .. })) => match &logs[..] {
                 [(log, high_watermark)] => log_appearance(world, log, *high_watermark),
                 _ => NodeAppearance::default(),
@@ -120,7 +119,7 @@ impl LabView for QueueModel {
             Message::FetchResponse { partition, records, .. } if !records.is_empty() => labeled("Fetch")
                 .with_payload(Chip::new(strings::format_batch(records), partition_tint(*partition))),
             Message::OffsetCommit { partition, offset, .. } => {
-                let label = strings::OFFSET_NUMBER.fill(lang, &[("offset", &offset.to_string())]);
+                let label = fill!(strings::OFFSET_NUMBER, lang, offset);
                 labeled("OffsetCommit").with_payload(Chip::new(label, partition_tint(*partition)))
             }
             Message::WriteTxnMarkers { partition, marker } => {
@@ -262,8 +261,7 @@ fn draw_controller(world: World<'_>, params: &Params, diagram: &mut Diagram<'_>,
         let in_sync = controller.partitions.iter().map(|partition| partition.isr.len()).min().unwrap_or(0);
         let tint = if in_sync < usize::from(params.brokers) { Tint::Warn } else { Tint::Neutral };
         let count = in_sync.to_string();
-        let choices = [strings::IN_SYNC_COUNT, strings::IN_SYNC_COUNT_SHORT]
-            .map(|it| it.fill(lang, &[("count", &count)]));
+        let choices = [strings::IN_SYNC_COUNT, strings::IN_SYNC_COUNT_SHORT].map(|it| fill!(it, lang, count));
         widgets.first_fitting(inside, &[&choices[0], &choices[1]], font::CAPTION, tint.text());
         return;
     }

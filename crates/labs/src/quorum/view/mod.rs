@@ -206,10 +206,9 @@ fn draw_replicas(world: World<'_>, history: &QuorumHistory, diagram: &mut Diagra
     // Servers are called a quorum only once there are enough of them.
     let labels = |quorum: &QuorumSet, letter: &str, size: u8, [complete, partial]: [LocalizedText; 2]| {
         let count = quorum.members.len();
-        let values = [("count", &*count.to_string()), ("size", &size.to_string())];
         match count < usize::from(size) {
-            true => [partial.fill(lang, &values), format!("{count}/{size}")],
-            false => [complete.fill(lang, &values), format!("{letter} = {size}")],
+            true => [fill!(partial, lang, count, size), format!("{count}/{size}")],
+            false => [fill!(complete, lang, count, size), format!("{letter} = {size}")],
         }
     };
     if let Some(write) = write {

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
 use faultscope_sim::{InFlight, Status};
 
@@ -85,7 +85,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -
             MessageStyle::labeled(strings::reply(&Reply::Done(value), lang))
         }
         Message::ClientReply { leader_hint: Some(leader), .. } => {
-            MessageStyle::labeled(strings::REDIRECT.fill(lang, &[("leader", &leader.to_string())]))
+            MessageStyle::labeled(fill!(strings::REDIRECT, lang, leader))
         }
         Message::ClientReply { .. } => {
             MessageStyle::labeled(strings::reply(&Reply::NotLeader { leader_hint: None }, lang))

@@ -3,7 +3,7 @@
 use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::Severity;
 use faultscope_framework::lab::diagram::{Diagram, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
 use faultscope_scene::{ColorToken, Point, Rect};
 use faultscope_sim::Status;
@@ -90,13 +90,10 @@ impl<'a> Tally<'a> {
         let entry = server.log.get(last_index);
         let entry = entry.map_or_else(|| format!("#{last_index}"), |entry| format_op_short(&entry.op));
         let (count, voters) = self.score();
-        let values = [
-            ("entry", &*entry),
-            ("n", &count.to_string()),
-            ("m", &voters.to_string()),
-            ("t", &server.current_term.to_string()),
-        ];
-        (text.fill(lang, &values), if self.is_stuck { Severity::Warn } else { Severity::Normal })
+        (
+            fill!(text, lang, entry, n = count, m = voters, t = server.current_term),
+            if self.is_stuck { Severity::Warn } else { Severity::Normal },
+        )
     }
 
     /// Draws one row of seats for each configuration that must agree. `arrivals` are the supporters in the order

@@ -9,7 +9,7 @@ mod timelines;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
@@ -46,8 +46,8 @@ impl LabView for RecoveryModel {
     fn node_name(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match node.id.is_client() {
             true if world.clients().len() == 1 => strings::CLIENT.get(lang).to_owned(),
-            true => strings::NUMBERED_CLIENT.fill(lang, &[("number", &node.id.number().to_string())]),
-            false => strings::BRANCH.fill(lang, &[("letter", &branch_letter(node.id))]),
+            true => fill!(strings::NUMBERED_CLIENT, lang, number = node.id.number()),
+            false => fill!(strings::BRANCH, lang, letter = branch_letter(node.id)),
         }
     }
 
@@ -61,7 +61,7 @@ impl LabView for RecoveryModel {
         };
         match node.machine() {
             Some(RecoveryNode::Client(client)) if client.cash > 0 => {
-                appearance.remark = strings::AMOUNT_CASH.fill(lang, &[("amount", &dollars(client.cash))]);
+                appearance.remark = fill!(strings::AMOUNT_CASH, lang, amount = dollars(client.cash));
             }
             Some(RecoveryNode::Client(client)) if !client.queue.is_empty() => {
                 appearance.remark = strings::WAITING.get(lang).to_owned();
@@ -218,7 +218,7 @@ fn draw_branch(diagram: &mut Diagram<'_>, rect: Rect, node: Node<'_>, history: &
     if orphaned > 0 {
         let amount =
             if rect.height >= 90.0 || rect.width >= 130.0 { dollars(orphaned) } else { String::new() };
-        strings::ORPHAN.fill(lang, &[("amount", &amount)]).trim_end().clone_into(&mut style.status);
+        fill!(strings::ORPHAN, lang, amount).trim_end().clone_into(&mut style.status);
         (style.tint, style.status_tint) = (Tint::Danger, Tint::Danger);
     } else if has_just_lost_request(diagram, node) {
         style.status = strings::REQUEST_LOST.get(lang).to_owned();

@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Lanes, WidgetPainter, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_protocol::recovery::{Account, CheckpointMethod};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
@@ -31,7 +32,7 @@ pub(super) fn draw(diagram: &mut Diagram<'_>, mut rect: Rect, world: World<'_>, 
 
     let label = |id: NodeId| match diagram.custom_name(id) {
         Some(name) => (name.to_owned(), id.to_string()),
-        None => (strings::BRANCH.fill(lang, &[("letter", &branch_letter(id))]), branch_letter(id)),
+        None => (fill!(strings::BRANCH, lang, letter = branch_letter(id)), branch_letter(id)),
     };
     let labels: Vec<_> = world.servers().map(|node| label(node.id)).collect();
     let mut widgets = diagram.widgets(None);

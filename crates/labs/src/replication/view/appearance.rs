@@ -1,7 +1,7 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
 use faultscope_framework::lab::appearance::{LogCell, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_protocol::replication::{Client, Log, Manager, Server};
 
 use crate::replication::query::{self, flushed_lsn};
@@ -52,7 +52,7 @@ pub(super) fn server_appearance(
     };
     let (remark, severity) = match warning {
         Some((text, severity)) => (text.get(lang).to_owned(), severity),
-        None => (strings::POSITION.fill(lang, &[("lsn", &server.log.end().to_string())]), Severity::Normal),
+        None => (fill!(strings::POSITION, lang, lsn = server.log.end()), Severity::Normal),
     };
     NodeAppearance {
         outline,
@@ -67,9 +67,7 @@ pub(super) fn server_appearance(
 
 pub(super) fn manager_appearance(manager: &Manager, lang: Lang) -> NodeAppearance {
     let (remark, severity) = match manager.primary {
-        Some(primary) => {
-            (strings::PRIMARY_IS.fill(lang, &[("primary", &primary.to_string())]), Severity::Normal)
-        }
+        Some(primary) => (fill!(strings::PRIMARY_IS, lang, primary), Severity::Normal),
         None => (strings::FAILING_OVER.get(lang).to_owned(), Severity::Warn),
     };
     NodeAppearance {

@@ -11,7 +11,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
@@ -58,7 +58,7 @@ impl LabView for SagaModel {
             5 => strings::CAR_RENTAL,
             _ => strings::TOUR_OPERATOR,
         };
-        name.fill(lang, &[("number", &node.id.number().to_string())])
+        fill!(name, lang, number = node.id.number())
     }
 
     fn appearance(&self, world: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
@@ -70,7 +70,7 @@ impl LabView for SagaModel {
             (Some(Saga::Service(service)), _) => describe_service(&mut appearance, world, service, lang),
             (Some(Saga::Client(client)), _) => {
                 let text = if client.trips == 1 { strings::ONE_TRIP } else { strings::TRIPS };
-                appearance.remark = text.fill(lang, &[("count", &client.trips.to_string())]);
+                appearance.remark = fill!(text, lang, count = client.trips);
                 appearance.remark_is_input = true;
                 client.open
             }
@@ -280,7 +280,7 @@ fn order_state(
         return (text.get(lang).to_owned(), tint);
     }
     let template = if order.is_return { strings::RETURNING } else { strings::BOOKING };
-    (template.fill(lang, &[("price", &dollars(price(params.sellers))), ("state", text.get(lang))]), tint)
+    (fill!(template, lang, price = dollars(price(params.sellers)), state = text.get(lang)), tint)
 }
 
 /// Draws the sum of the balances, reservations and money in transit.
@@ -292,14 +292,18 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
     {
         if amount != 0 {
             rest += if amount < 0 { " − " } else { " + " };
-            rest += &text.fill(lang, &[("amount", &dollars(amount.abs()))]);
+            rest += &fill!(text, lang, amount = dollars(amount.abs()));
         }
     }
     let (total, icon, color, ink) = if money.sum() == money.initial {
         (dollars(money.initial), Icon::Tick, ColorToken::Ok, ColorToken::Ink)
     } else {
-        let values = [("sum", &*dollars(money.sum())), ("expected", &*dollars(money.initial))];
-        (strings::WRONG_TOTAL.fill(lang, &values), Icon::Cross, ColorToken::Danger, ColorToken::Danger)
+        (
+            fill!(strings::WRONG_TOTAL, lang, sum = dollars(money.sum()), expected = dollars(money.initial)),
+            Icon::Cross,
+            ColorToken::Danger,
+            ColorToken::Danger,
+        )
     };
     let balances: Vec<String> =
         world.servers().skip(1).map(|node| dollars(service::holdings(node).0)).collect();
@@ -308,7 +312,7 @@ fn draw_total(diagram: &mut Diagram<'_>, rect: Rect, world: World<'_>) {
         if rest.is_empty() { total.clone() } else { format!("{}{rest} = {total}", dollars(money.accounts)) },
         total,
     ]
-    .map(|sum| strings::TOTAL.fill(lang, &[("sum", &sum)]));
+    .map(|sum| fill!(strings::TOTAL, lang, sum));
     let font = TextStyle::sans(if diagram.is_wide() { 15.0 } else { 12.0 }).end();
     let Some(text) = choices.iter().find(|text| font.width_of(text) + 22.0 <= rect.width) else { return };
     let mut row = rect.centered(font.width_of(text) + 22.0, 18.0);

@@ -12,7 +12,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::Settings;
@@ -24,7 +24,7 @@ use serde_json::{Map, Value, json};
 
 use self::history::{Arrow, Column, Rounds};
 use self::layout::{Layout, tint};
-use self::text::{buyer_name, fill};
+use self::text::buyer_name;
 use super::model::PbftModel;
 use super::strings::{self, command_name, setting};
 use super::{Node, World, query};
@@ -69,7 +69,7 @@ impl LabView for PbftModel {
             epoch_label: Self::EPOCH_LABEL(replica.view),
             outline,
             role: role.get(lang).to_owned(),
-            remark: fill(remark, lang, &[("count", &replica.service.sold)]),
+            remark: fill!(remark, lang, count = replica.service.sold),
             severity: if is_traitor { Severity::Danger } else { Severity::Normal },
             timer_arc: Some(timer_name::VIEW_TIMEOUT),
             ..NodeAppearance::default()

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::byzantine::two_generals::{Message, sender};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
@@ -84,8 +84,8 @@ fn draw_caption(diagram: &mut Diagram<'_>, rect: Rect, index: u8, fate: Option<F
         // The message carries its own label.
         Some(Fate::Traveling) => return,
         None => (name, ColorToken::InkSoft),
-        Some(Fate::Lost) => (strings::CAPTURED.fill(lang, &[("message", &name)]), ColorToken::Danger),
-        Some(Fate::Late) => (strings::LATE.fill(lang, &[("message", &name)]), ColorToken::Danger),
+        Some(Fate::Lost) => (fill!(strings::CAPTURED, lang, message = name), ColorToken::Danger),
+        Some(Fate::Late) => (fill!(strings::LATE, lang, message = name), ColorToken::Danger),
         Some(Fate::Received) => {
             let mut choices = (1..=index + 1).rev().map(|depth| knowledge(index, depth, lang));
             (choices.find(|text| font.width_of(text) <= rect.width).unwrap_or(name), ColorToken::Ink)
@@ -105,7 +105,7 @@ fn capture(diagram: &Diagram<'_>, messenger: &Messenger, index: u8) -> Option<Ho
         _ => return None,
     };
     Some(Hotspot::new(
-        strings::CAPTURE_MESSAGE.fill(lang, &[("message", &message_name(index, lang))]),
+        fill!(strings::CAPTURE_MESSAGE, lang, message = message_name(index, lang)),
         interaction,
     ))
 }

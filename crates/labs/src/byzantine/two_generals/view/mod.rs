@@ -8,7 +8,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
@@ -70,7 +70,7 @@ impl LabView for TwoGeneralsModel {
 }
 
 fn general_name(id: NodeId, lang: Lang) -> String {
-    strings::GENERAL.fill(lang, &[("letter", exchange::letter(id))])
+    fill!(strings::GENERAL, lang, letter = exchange::letter(id))
 }
 
 fn decision_text(attacks: Option<bool>) -> LocalizedText {
@@ -84,22 +84,20 @@ fn decision_text(attacks: Option<bool>) -> LocalizedText {
 fn draw_verdict(diagram: &mut Diagram<'_>, mut rect: Rect, round: &Round) {
     let lang = diagram.lang();
     let mut detail = match diagram.evidence(ROUND) {
-        Some(round) => strings::ALONE_EARLIER.fill(lang, &[("round", round)]),
+        Some(round) => fill!(strings::ALONE_EARLIER, lang, round),
         None => strings::GOAL.get(lang).to_owned(),
     };
-    let (title, color) = match round.attacks[0]
-        .zip(round.attacks[1])
-        .filter(|_| !diagram.options.is_question_open)
-    {
-        None => (strings::ROUND.fill(lang, &[("round", &round.number.max(1).to_string())]), ColorToken::Ink),
-        Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
-        Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
-        Some((_, is_second)) => {
-            detail = strings::CANNOT_TELL.get(lang).to_owned();
-            let name = general_name(sender(is_second.into()), lang);
-            (strings::ALONE.fill(lang, &[("general", &name)]), ColorToken::Danger)
-        }
-    };
+    let (title, color) =
+        match round.attacks[0].zip(round.attacks[1]).filter(|_| !diagram.options.is_question_open) {
+            None => (fill!(strings::ROUND, lang, round = round.number.max(1)), ColorToken::Ink),
+            Some((true, true)) => (strings::BOTH.get(lang).to_owned(), ColorToken::Ok),
+            Some((false, false)) => (strings::NEITHER.get(lang).to_owned(), ColorToken::Ink),
+            Some((_, is_second)) => {
+                detail = strings::CANNOT_TELL.get(lang).to_owned();
+                let name = general_name(sender(is_second.into()), lang);
+                (fill!(strings::ALONE, lang, general = name), ColorToken::Danger)
+            }
+        };
     let font = TextStyle::sans(if diagram.is_short() { 19.0 } else { 26.0 });
     let mut widgets = diagram.widgets(None);
     widgets.text(rect.take_top(rect.height * 0.55), &title, font, color);
@@ -116,8 +114,7 @@ fn draw_general(diagram: &mut Diagram<'_>, rect: Rect, side: u8, round: &Round) 
     let expected = (diagram.settings().read(ACKNOWLEDGEMENTS) + 1 + side) / 2;
     let count =
         round.messengers.iter().filter(|sent| sent.id.to == id && sent.fate == Fate::Received).count();
-    let tally =
-        strings::RECEIVED.fill(lang, &[("count", &count.to_string()), ("expected", &expected.to_string())]);
+    let tally = fill!(strings::RECEIVED, lang, count, expected);
     let mut widgets = diagram.widgets(id);
     widgets.text(inside.take_top(18.0), &tally, font::BODY.middle(), ColorToken::InkSoft);
     if let Some(attacks) = attacks.filter(|_| inside.height >= 16.0) {

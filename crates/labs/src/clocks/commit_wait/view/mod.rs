@@ -9,7 +9,7 @@ mod timelines;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::Interaction;
 use faultscope_framework::lab::merge_fields;
 use faultscope_framework::lab::schema::{SettingKey, Settings};
@@ -52,7 +52,7 @@ impl LabView for CommitWaitModel {
         let remark = match node.machine() {
             Some(Server { is_waiting: true, .. }) => strings::WAITING.get(lang).to_owned(),
             Some(&Server { timestamp_us: Some(us), .. }) => {
-                strings::STAMP.fill(lang, &[("stamp", &millis(us))])
+                fill!(strings::STAMP, lang, stamp = millis(us))
             }
             _ => String::new(),
         };
@@ -149,13 +149,12 @@ fn verdict(diagram: &Diagram<'_>, Panel { exchange, is_replay }: Panel<'_>) -> O
             (false, true) => strings::TIED,
             (false, false) => strings::OUT_OF_ORDER,
         };
-        (text.fill(diagram.lang(), &[("earlier", &earlier), ("later", &later)]), is_ordered)
+        (fill!(text, diagram.lang(), earlier, later), is_ordered)
     });
     match (&shown, diagram.evidence(EARLIER).zip(diagram.evidence(LATER))) {
-        (None | Some((_, true)), Some((earlier, later))) if !is_replay => Some((
-            strings::VIOLATED_EARLIER.fill(diagram.lang(), &[("earlier", earlier), ("later", later)]),
-            false,
-        )),
+        (None | Some((_, true)), Some((earlier, later))) if !is_replay => {
+            Some((fill!(strings::VIOLATED_EARLIER, diagram.lang(), earlier, later), false))
+        }
         _ => shown,
     }
 }

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, Lanes, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::schema::engine::LATENCY_US;
 use faultscope_protocol::clocks::commit_wait::{Interval, POST_SERVER, signed_us};
 use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
@@ -101,7 +101,7 @@ pub(super) fn window(diagram: &Diagram<'_>, panels: &[Panel<'_>]) -> (i64, i64) 
 }
 
 pub(super) fn server_name(server: NodeId, lang: Lang) -> String {
-    strings::SERVER.fill(lang, &[("letter", if server == POST_SERVER { "A" } else { "B" })])
+    fill!(strings::SERVER, lang, letter = if server == POST_SERVER { "A" } else { "B" })
 }
 
 /// Draws a server and the error of its clock, given its `current` interval.
@@ -125,7 +125,7 @@ fn draw_server(diagram: &mut Diagram<'_>, mut cell: Rect, node: Node<'_>, tint: 
     let mut widgets = diagram.widgets(node.id);
     widgets.text(
         error_rect,
-        &text.fill(lang, &[("offset", &millis(error_us.abs()))]),
+        &fill!(text, lang, offset = millis(error_us.abs())),
         font::BODY,
         ColorToken::InkSoft,
     );
@@ -160,7 +160,7 @@ impl Timelines {
         }
         let bar = Rect::new(left, lane.y + 20.0 * lane.outward - 11.0, right - left, 22.0);
         let (earliest, latest) = (millis(interval.earliest_us), millis(interval.latest_us));
-        let long = strings::INTERVAL.fill(diagram.lang(), &[("earliest", &earliest), ("latest", &latest)]);
+        let long = fill!(strings::INTERVAL, diagram.lang(), earliest, latest);
         let outline = Style::stroke(lane.tint.stroke(), 1.25).with_fill(ColorToken::Sheet);
         let mut widgets = diagram.widgets(None).exact();
         widgets.pen().rect(
@@ -193,7 +193,7 @@ impl Timelines {
 
         let beside = Point::new(self.lanes.x(transaction.interval.latest_us) + 7.0, stamp.y);
         let value = millis(transaction.timestamp_us);
-        let long = strings::STAMP.fill(diagram.lang(), &[("stamp", &value)]);
+        let long = fill!(strings::STAMP, diagram.lang(), stamp = value);
         let rect = Rect::new(beside.x, beside.y - 8.0, self.lanes.plot.right() + 10.0 - beside.x, 16.0);
         diagram.widgets(None).exact().first_fitting(rect, &[&long, &value], font::TITLE, ColorToken::Ink);
 
@@ -217,10 +217,10 @@ impl Timelines {
     fn draw_wait_label(&self, diagram: &mut Diagram<'_>, exchange: &Exchange) {
         let Some(post) = exchange.post else { return };
         let lang = diagram.lang();
-        let detail = strings::UNTIL_PASSED.fill(lang, &[("stamp", &millis(post.timestamp_us))]);
+        let detail = fill!(strings::UNTIL_PASSED, lang, stamp = millis(post.timestamp_us));
         let (title, detail) = match (exchange.wait_us(), post.ended_us) {
             (Some(0), _) => return,
-            (Some(wait_us), _) => (strings::HIDDEN_FOR.fill(lang, &[("wait", &millis(wait_us))]), &*detail),
+            (Some(wait_us), _) => (fill!(strings::HIDDEN_FOR, lang, wait = millis(wait_us)), &*detail),
             (None, Some(_)) => (strings::ABORTED.get(lang).to_owned(), ""),
             (None, None) if diagram.options.is_question_open => return,
             (None, None) => (strings::HIDING.get(lang).to_owned(), &*detail),

@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, PHONE, SERVER};
 use faultscope_scene::{Anchor, ColorToken, Rect, Style};
@@ -49,7 +49,7 @@ pub(super) fn draw(world: World<'_>, id: NodeId, rect: Rect, diagram: &mut Diagr
         let selection = vec![id.number().into()];
         let is_selected = diagram.selection() == selection;
         let toggle = Interaction::Select(if is_selected { Vec::new() } else { selection.clone() });
-        let label = strings::SET_CLOCK.fill(lang, &[("node", name(id).get(lang))]);
+        let label = fill!(strings::SET_CLOCK, lang, node = name(id).get(lang));
         diagram.hotspot(id, face, Hotspot::new(label, toggle).draggable(selection));
         if is_selected && has_large_face(rect) {
             draw_targets(world, id, face, diagram);

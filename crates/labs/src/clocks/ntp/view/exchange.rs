@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, Diagram, Lanes, font};
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::clocks::ntp::{LAPTOP, Message, PHONE, SERVER};
 use faultscope_scene::{ColorToken, Point, Rect, Style};
@@ -55,7 +55,7 @@ pub(super) fn draw(
     let (lang, is_wide) = (diagram.lang(), diagram.is_wide());
     let mut widgets = diagram.widgets(None);
     if rect.height >= 150.0 {
-        let title = strings::ASKS.fill(lang, &[("node", name(client).get(lang))]);
+        let title = fill!(strings::ASKS, lang, node = name(client).get(lang));
         widgets.text(rect.take_top(22.0), &title, font::BODY.bold(), ColorToken::InkSoft);
     }
     let names = rect.take_left(82.0);

@@ -7,7 +7,7 @@ mod nodes;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
@@ -31,7 +31,7 @@ impl LabView for SessionsModel {
 
     fn node_name(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> String {
         match REPLICAS.contains(&node.id) {
-            true => strings::REPLICA.fill(lang, &[("number", &node.id.number().to_string())]),
+            true => fill!(strings::REPLICA, lang, number = node.id.number()),
             false => {
                 [strings::ALICE, strings::BOB, strings::CAROL][query::index(node.id)].get(lang).to_owned()
             }

@@ -4,6 +4,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
 use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
@@ -25,7 +26,7 @@ pub(super) fn version_chip(key: Key, version: u32) -> Chip {
 /// Returns `text` after the name of a node.
 pub(super) fn labeled(diagram: &Diagram<'_>, id: NodeId, text: &str) -> String {
     let name = diagram.node_style(id, NodeShape::Box).name;
-    strings::LABELED.fill(diagram.lang(), &[("name", &name), ("text", text)])
+    fill!(strings::LABELED, diagram.lang(), name, text)
 }
 
 /// Returns the scenario's id and display name for a key.
@@ -70,7 +71,7 @@ pub(super) fn draw_client(
     let Some(client) = client else { return };
     if inside.height >= 64.0 {
         for (text, vector) in [(strings::WRITE_VECTOR, client.writes), (strings::READ_VECTOR, client.reads)] {
-            let text = text.fill(lang, &[("vector", &vector.to_string())]);
+            let text = fill!(text, lang, vector);
             diagram.widgets(id).first_fitting(
                 inside.take_bottom(15.0),
                 &[&text],
@@ -153,8 +154,7 @@ pub(super) fn draw_replica(
                     let is_logged = newest.saturating_sub(version) < LOGGED_VERSIONS;
                     let fetch = format!("{}.{key_id}.{}", command_name::FETCH, chip.label);
                     let action = Action::command(id, if is_logged { &fetch } else { command_name::SYNC });
-                    let text =
-                        strings::FETCH.fill(diagram.lang(), &[("key", name), ("version", &chip.label)]);
+                    let text = fill!(strings::FETCH, diagram.lang(), key = name, version = chip.label);
                     diagram.hotspot(
                         id,
                         cell,

@@ -10,7 +10,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, MonitoringNode, SHOP, SpanStatus};
@@ -44,7 +44,7 @@ impl LabView for MonitorModel {
     }
 
     fn appearance(&self, _: World<'_>, node: Node<'_>, lang: Lang) -> NodeAppearance {
-        let counted = |text: LocalizedText, count: usize| text.fill(lang, &[("count", &count.to_string())]);
+        let counted = |text: LocalizedText, count: usize| fill!(text, lang, count);
         let alerts = |count: usize, is_monitor_down: bool| match count {
             _ if is_monitor_down => (strings::MONITOR_SILENT.get(lang).to_owned(), Severity::Danger),
             0 => (strings::NO_ALERTS.get(lang).to_owned(), Severity::Normal),
@@ -53,7 +53,7 @@ impl LabView for MonitorModel {
         let (remark, severity) = match node.machine() {
             Some(MonitoringNode::Monitor(monitor)) => match monitor.root_cause {
                 Some(id) => {
-                    (strings::ROOT_CAUSE_IS.fill(lang, &[("service", name(id).get(lang))]), Severity::Danger)
+                    (fill!(strings::ROOT_CAUSE_IS, lang, service = name(id).get(lang)), Severity::Danger)
                 }
                 None => alerts(monitor.alarms.values().filter(|is_firing| **is_firing).count(), false),
             },
@@ -205,8 +205,7 @@ fn draw_monitor(world: World<'_>, history: &ScrapeHistory, diagram: &mut Diagram
     if let Some(id) =
         monitor.root_cause.filter(is_healthy).filter(|_| diagram.is_violated(property::ROOT_CAUSE))
     {
-        style.status =
-            strings::WRONG_ROOT_CAUSE.fill(diagram.lang(), &[("service", diagram.localize(name(id)))]);
+        style.status = fill!(strings::WRONG_ROOT_CAUSE, diagram.lang(), service = diagram.localize(name(id)));
     }
     let (inside, lang) = (diagram.node(MONITOR_ID, rect, &style), diagram.lang());
     StatusTable { monitor, params, history, lang }.draw(&mut diagram.widgets(MONITOR_ID), inside);
@@ -246,6 +245,8 @@ fn draw_on_call(world: World<'_>, diagram: &mut Diagram<'_>, rect: Rect, node: N
 }
 
 fn alert_chip((kind, id): Alert, lang: Lang) -> Chip {
-    let values = [("service", name(id).get(lang)), ("alert", alert_title(kind).get(lang))];
-    Chip::new(strings::ALERT_ON.fill(lang, &values), Tint::Danger)
+    Chip::new(
+        fill!(strings::ALERT_ON, lang, service = name(id).get(lang), alert = alert_title(kind).get(lang)),
+        Tint::Danger,
+    )
 }

@@ -2,7 +2,7 @@
 
 use faultscope_core::{Command as _, NodeId};
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::interaction::{Hotspot, Interaction};
 use faultscope_protocol::isolation::percolator::{Client, Command, Ending, Message, Stage, Transaction};
 use faultscope_scene::{ColorToken, Icon, Rect};
@@ -28,7 +28,7 @@ pub(super) fn status(client: &Client, lang: Lang) -> (String, bool) {
 }
 
 fn timestamp(text: LocalizedText, ts: Option<u64>, lang: Lang) -> String {
-    ts.map(|ts| text.fill(lang, &[("ts", &ts.to_string())])).unwrap_or_default()
+    ts.map(|ts| fill!(text, lang, ts)).unwrap_or_default()
 }
 
 pub(super) fn draw(
@@ -66,7 +66,7 @@ pub(super) fn draw(
         (lower.column(0, 2, 2.0), strings::READ.get(lang), false, action(Command::Read)),
         (lower.column(1, 2, 2.0), fault_label.get(lang), false, Some(fault)),
     ] {
-        let label = strings::LABELED.fill(lang, &[("name", &style.name), ("text", text)]);
+        let label = fill!(strings::LABELED, lang, name = style.name, text);
         let hotspot = action.map(|action| Hotspot::new(label, Interaction::Act(vec![action])));
         diagram.button(Some(id), rect, text, is_primary, hotspot);
     }

@@ -1,7 +1,7 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
 use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Phase, Proposer, Vote};
 
 use super::is_chosen;
@@ -20,8 +20,7 @@ pub(super) fn proposer_appearance(node: Node<'_>, proposer: &Proposer, lang: Lan
         Phase::Waiting => (Outline::Plain, shared::BACKING_OFF, Severity::Warn),
     };
     let ballot = if proposer.phase == Phase::Following { proposer.highest } else { proposer.ballot };
-    let leader = proposer.presumed_leader(node.id).to_string();
-    let remark = text.fill(lang, &[("leader", &leader), ("ballot", &ballot.to_string())]);
+    let remark = fill!(text, lang, leader = proposer.presumed_leader(node.id), ballot);
     let base = if ballot.round > 0 { ballot_appearance(ballot) } else { NodeAppearance::default() };
     NodeAppearance {
         outline,
@@ -46,7 +45,7 @@ pub(super) fn acceptor_appearance(world: World<'_>, node: Node<'_>, lang: Lang) 
     };
     let remark = match accepted.iter().next_back() {
         Some((slot, vote)) if vote.ballot == promised => {
-            strings::SLOT.fill(lang, &[("slot", &slot.to_string())])
+            fill!(strings::SLOT, lang, slot)
         }
         _ => shared::PROMISED.get(lang).to_owned(),
     };

@@ -8,7 +8,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Message, MultiPaxosNode, Phase, Vote};
@@ -163,15 +163,11 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
     fn headline(&self) -> (String, String, Tint) {
         let caption = strings::ONE_INSTANCE_PER_SLOT.get(self.lang).to_owned();
         if let Some(slot) = self.violated_slot {
-            return (
-                strings::CONFLICT.fill(self.lang, &[("slot", &slot.to_string())]),
-                caption,
-                Tint::Danger,
-            );
+            return (fill!(strings::CONFLICT, self.lang, slot), caption, Tint::Danger);
         }
         let count = self.world.servers().filter_map(chosen_log).map(|log| log.len()).max().unwrap_or(0);
         let tint = if count > 0 { Tint::Ok } else { Tint::Neutral };
-        (strings::SLOTS_DECIDED.fill(self.lang, &[("count", &count.to_string())]), caption, tint)
+        (fill!(strings::SLOTS_DECIDED, self.lang, count), caption, tint)
     }
 
     fn proposal(&self, id: NodeId) -> (Option<&BallotResponses>, Option<CaptionedValue>) {
@@ -179,7 +175,7 @@ impl DiagramSource for MultiPaxosDiagramSource<'_> {
         let value = progress.and_then(|&BallotResponses { instance: slot, ballot, .. }| {
             let MultiPaxosNode::Proposer(proposer) = self.world.node(id)?.machine()? else { return None };
             let entry = *proposer.proposals.get(&slot).or_else(|| proposer.replica.log.get(&slot))?;
-            let caption = strings::SLOT.fill(self.lang, &[("slot", &slot.to_string())]);
+            let caption = fill!(strings::SLOT, self.lang, slot);
             Some(CaptionedValue { chip: self.chip(slot, Vote { ballot, entry }), caption })
         });
         (progress, value)

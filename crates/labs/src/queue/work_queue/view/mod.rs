@@ -12,7 +12,7 @@ use faultscope_framework::lab::diagram::layout::{self, Tier};
 use faultscope_framework::lab::diagram::{
     Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
 };
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
@@ -53,7 +53,7 @@ impl LabView for WorkQueueModel {
             Some(WorkQueueNode::Broker(broker)) => (strings::QUEUED, broker.items.len() as u64),
             None => return NodeAppearance::default(),
         };
-        let remark = text.fill(lang, &[("count", &count.to_string())]);
+        let remark = fill!(text, lang, count);
         // Questions about a work queue start from these counts.
         NodeAppearance {
             role: self.node_name(world, node, lang),
@@ -97,7 +97,7 @@ impl LabView for WorkQueueModel {
             } else {
                 let crashes = history.poisoned.iter().filter(|&&worker| worker == node.id).count();
                 if crashes > 0 && node.status == Status::Up {
-                    style.status = strings::CRASHED.fill(diagram.lang(), &[("count", &crashes.to_string())]);
+                    style.status = fill!(strings::CRASHED, diagram.lang(), count = crashes);
                     style.status_tint = Tint::Danger;
                 }
                 if font::TITLE.width_of(&style.name) + font::BODY.width_of(&style.status) + 24.0 > rect.width
@@ -257,6 +257,10 @@ fn draw_queue(node: Node<'_>, widgets: &mut WidgetPainter<'_>, mut rect: Rect, w
     }
     let [ready, unacked, on_disk] =
         [items.len().saturating_sub(unacked), unacked, flushed_count(node)].map(|it| it.to_string());
-    let counts = [("ready", ready.as_str()), ("unacked", &unacked), ("stored", &on_disk)];
-    widgets.paragraph(rect, &strings::QUEUE_COUNTS.fill(lang, &counts), font::BODY, ColorToken::InkSoft);
+    widgets.paragraph(
+        rect,
+        &fill!(strings::QUEUE_COUNTS, lang, ready = ready.as_str(), unacked, stored = on_disk),
+        font::BODY,
+        ColorToken::InkSoft,
+    );
 }
