@@ -15,7 +15,8 @@ struct CrateRule {
 const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/testing/", allowed: &[] },
     CrateRule { folder: "crates/i18n/", allowed: &[] },
-    CrateRule { folder: "crates/core/", allowed: &[] },
+    CrateRule { folder: "crates/derive/", allowed: &[] },
+    CrateRule { folder: "crates/core/", allowed: &["derive"] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
     CrateRule { folder: "crates/quickjs/", allowed: &["npm"] },

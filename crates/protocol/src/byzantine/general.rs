@@ -10,21 +10,12 @@ use super::note::Note;
 use super::params::{COMMANDER, Params, Rule};
 
 /// A general's timers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The last round ends.
     LastRound,
     /// The commander gives its next order.
     NextOrder,
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::LastRound => "last round",
-            Self::NextOrder => "next order",
-        }
-    }
 }
 
 /// The state of a general.

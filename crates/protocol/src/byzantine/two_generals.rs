@@ -5,7 +5,7 @@
 //!
 //! Independent rounds repeat for ever, on a schedule that both read from their clocks. Nothing is stored on disk.
 
-use faultscope_core::{CitedRules, Effects, Input, NodeId, Protocol, Uninhabited, cite, params};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -33,7 +33,7 @@ params! {
 const IDLE_SLOTS: u64 = 2;
 
 /// A message between the generals.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Proposes to attack at the end of a round.
     Plan {
@@ -41,6 +41,7 @@ pub enum Message {
         round: u64,
     },
     /// Acknowledges the previous message.
+    #[message(reply)]
     Ack {
         /// The round, from 1.
         round: u64,
@@ -59,18 +60,8 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        if self.is_reply() { "Ack" } else { "Plan" }
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Ack { .. })
-    }
-}
-
 /// A general's timers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The first general sends the plan.
     Plan,
@@ -78,39 +69,17 @@ pub enum Timer {
     AttackTime,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Plan => "plan",
-            Self::AttackTime => "attack time",
-        }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A general reached the time of the attack.
+    #[note(decision, cites(AwaitAll))]
     Decided {
         /// The round, from 1.
         round: u64,
         /// Whether he attacks.
         attacks: bool,
     },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        "decided"
-    }
-
-    fn rules(&self) -> CitedRules {
-        cite![Rule::AwaitAll]
-    }
-
-    fn is_decision(&self) -> bool {
-        true
-    }
 }
 
 /// The state of a general.

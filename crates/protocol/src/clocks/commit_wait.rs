@@ -5,7 +5,7 @@
 //!
 //! A server runs one transaction at a time, and a crash aborts it. Data and replication are not modelled.
 
-use faultscope_core::{CitedRules, Effects, Input, NodeId, Protocol, Uninhabited, cite, params};
+use faultscope_core::{Effects, Input, NodeId, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 faultscope_core::rules! {
@@ -68,7 +68,7 @@ impl Interval {
 }
 
 /// A message between the servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A user has seen a post and comments on it.
     PostSeen {
@@ -77,18 +77,8 @@ pub enum Message {
     },
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        "PostSeen"
-    }
-
-    fn is_reply(&self) -> bool {
-        false
-    }
-}
-
 /// A server's timers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// The next post is due.
     Post,
@@ -96,19 +86,11 @@ pub enum Timer {
     CommitWait,
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Post => "post",
-            Self::CommitWait => "commit wait",
-        }
-    }
-}
-
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A transaction started and got its timestamp.
+    #[note(cites(Start))]
     Started {
         /// The result of `TT.now()`.
         interval: Interval,
@@ -116,33 +98,14 @@ pub enum Note {
         timestamp_us: i64,
     },
     /// A transaction's write became visible.
+    #[note(decision, cites(CommitWait))]
     Committed {
         /// The commit timestamp.
         timestamp_us: i64,
     },
     /// A write was rejected, because the previous transaction is still waiting.
+    #[note(cites(CommitWait))]
     Rejected,
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Started { .. } => "started",
-            Self::Committed { .. } => "committed",
-            Self::Rejected => "rejected",
-        }
-    }
-
-    fn rules(&self) -> CitedRules {
-        match self {
-            Self::Started { .. } => cite![Rule::Start],
-            Self::Committed { .. } | Self::Rejected => cite![Rule::CommitWait],
-        }
-    }
-
-    fn is_decision(&self) -> bool {
-        matches!(self, Self::Committed { .. })
-    }
 }
 
 /// The state of a server.

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
+use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Outcome};
 use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
 
 /// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -143,7 +142,7 @@ pub struct TransferPart {
 }
 
 /// A message of any of the atomic commit protocols.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
@@ -168,11 +167,13 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// Participant to coordinator: prepared. The sender may no longer decide unilaterally.
+    #[message(reply)]
     Yes {
         /// The transaction voted on.
         transaction: TransactionId,
     },
     /// Participant to coordinator: aborted.
+    #[message(reply)]
     No {
         /// The transaction voted on.
         transaction: TransactionId,
@@ -190,6 +191,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Participant to coordinator: COMMIT (in 3PC, PreCommit) is durable. Never sent for ABORT.
+    #[message(reply)]
     Ack {
         /// The acknowledged transaction.
         transaction: TransactionId,
@@ -203,6 +205,7 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// An undecided node's response to an inquiry.
+    #[message(reply)]
     StateReport {
         /// The in-doubt transaction.
         transaction: TransactionId,
@@ -233,6 +236,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Three-phase commit, participant to coordinator: COMMIT is durable.
+    #[message(reply)]
     HaveCommitted {
         /// The committed transaction.
         transaction: TransactionId,
@@ -247,6 +251,7 @@ pub enum Message {
         participants: VecSet<NodeId>,
     },
     /// Paxos Commit, acceptor to leader: a promise.
+    #[message(reply)]
     Phase1b {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -269,6 +274,7 @@ pub enum Message {
         open_from: u32,
     },
     /// Paxos Commit, acceptor to leader: the accepted votes of all instances.
+    #[message(reply)]
     Phase2b {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -278,6 +284,7 @@ pub enum Message {
         values: VecMap<NodeId, Vote>,
     },
     /// Paxos Commit, acceptor to leader: rejected because of a higher promise.
+    #[message(reply)]
     Nack {
         /// The transaction being decided.
         transaction: TransactionId,
@@ -285,6 +292,7 @@ pub enum Message {
         promised: Ballot,
     },
     /// Paxos Commit, participant to leader: ABORT is durable.
+    #[message(reply)]
     Aborted {
         /// The aborted transaction.
         transaction: TransactionId,
@@ -296,6 +304,7 @@ pub enum Message {
         transaction: TransactionId,
     },
     /// Coordinator to client: the response to BEGIN.
+    #[message(reply)]
     Outcome {
         /// The client's transaction.
         transaction: TransactionId,
@@ -306,6 +315,7 @@ pub enum Message {
     },
     /// Participant to coordinator, in place of an acknowledgement of COMMIT: the sender has already aborted on its
     /// own (`XA_HEURRB`).
+    #[message(reply)]
     HeuristicRollback {
         /// The transaction that was rolled back.
         transaction: TransactionId,
@@ -320,11 +330,13 @@ pub enum Message {
         changes: Vec<AccountChange>,
     },
     /// One-phase commit, participant to coordinator: the changes are made in memory. This promises nothing.
+    #[message(reply)]
     Executed {
         /// The open transaction.
         transaction: TransactionId,
     },
     /// One-phase commit, participant to coordinator: executing or committing failed, and the sender rolled back.
+    #[message(reply)]
     Failed {
         /// The transaction that was rolled back.
         transaction: TransactionId,
@@ -364,45 +376,26 @@ impl Message {
     }
 }
 
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
-
-    fn is_reply(&self) -> bool {
-        matches!(
-            self,
-            Self::Yes { .. }
-                | Self::No { .. }
-                | Self::Ack { .. }
-                | Self::Outcome { .. }
-                | Self::StateReport { .. }
-                | Self::HaveCommitted { .. }
-                | Self::Phase1b { .. }
-                | Self::Phase2b { .. }
-                | Self::Nack { .. }
-                | Self::Aborted { .. }
-                | Self::HeuristicRollback { .. }
-                | Self::Executed { .. }
-                | Self::Failed { .. }
-        )
-    }
-}
-
 /// A per-transaction timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub enum Timer {
     /// Coordinator: the deadline for votes, after which 2PC aborts.
+    #[timer(name = "vote timeout")]
     Votes(TransactionId),
     /// Coordinator: resend an unacknowledged decision.
+    #[timer(name = "resend COMMIT")]
     Resend(TransactionId),
     /// Participant: the simulated work before voting is complete.
+    #[timer(name = "work before the vote")]
     Work(TransactionId),
     /// Uncertain participant or recovering 3PC coordinator: inquire about the outcome.
+    #[timer(name = "inquiry")]
     Inquire(TransactionId),
     /// 3PC participant: the deadline for responses, after which a peer is assumed down.
+    #[timer(name = "collecting states")]
     Collect(TransactionId),
     /// Client: resend BEGIN.
+    #[timer(name = "repeat BEGIN")]
     Begin(TransactionId),
 }
 
@@ -420,22 +413,8 @@ impl Timer {
     }
 }
 
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Votes(_) => "vote timeout",
-            Self::Resend(_) => "resend COMMIT",
-            Self::Work(_) => "work before the vote",
-            Self::Inquire(_) => "inquiry",
-            Self::Collect(_) => "collecting states",
-            Self::Begin(_) => "repeat BEGIN",
-        }
-    }
-}
-
 /// A command from the workload or the user.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// To a client: apply these changes atomically. They must sum to 0 and name each account at most once.
     Transfer {
@@ -444,12 +423,6 @@ pub enum Command {
     },
     /// To a participant: make its next vote NO.
     RefuseNext,
-}
-
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
-    }
 }
 
 /// The reason a client rejects a transfer without starting it.
@@ -469,37 +442,33 @@ pub enum TransferRejectReason {
 }
 
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The transfer committed, though some participants may not have applied it yet.
+    #[reply(ok)]
     Committed {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The transfer aborted and will never take effect.
+    #[reply(fail)]
     Aborted {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The client ran out of attempts. The transfer may have committed or may still commit.
+    #[reply(info)]
     Unknown {
         /// The ID assigned to the transfer.
         transaction: TransactionId,
     },
     /// The transfer was invalid and was not started.
+    #[reply(fail)]
     Malformed(TransferRejectReason),
     /// The participant's next vote will be NO.
+    #[reply(ok)]
     WillRefuse,
     /// The node's role does not support the command.
+    #[reply(fail)]
     WrongRole,
-}
-
-impl faultscope_core::Reply for Reply {
-    fn outcome(&self) -> Outcome {
-        match self {
-            Self::Committed { .. } | Self::WillRefuse => Outcome::Ok,
-            Self::Aborted { .. } | Self::Malformed(_) | Self::WrongRole => Outcome::Fail,
-            Self::Unknown { .. } => Outcome::Info,
-        }
-    }
 }

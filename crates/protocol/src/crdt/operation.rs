@@ -1,7 +1,6 @@
 //! The edits that a user can request, and the operations that they become.
 
 use serde::Serialize;
-use strum::IntoStaticStr;
 
 use super::params::Kind;
 use super::version::{Tag, Timestamp, VersionVector};
@@ -31,9 +30,8 @@ impl Item {
 }
 
 /// An edit, or a change of mode. Indices start at 0 and count visible characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Command {
     /// Add an item to the set, even if it is present.
@@ -66,12 +64,6 @@ impl Command {
             Self::Insert { .. } | Self::Delete { .. } => Kind::Text,
             Self::Manual | Self::Automatic => return None,
         })
-    }
-}
-
-impl faultscope_core::Command for Command {
-    fn name(&self) -> &'static str {
-        self.into()
     }
 }
 

@@ -4,15 +4,13 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use serde::{Serialize, Serializer};
-use strum::IntoStaticStr;
 
 /// The node that runs the database. Session `k` runs on client `k`.
 pub const DATABASE: NodeId = NodeId::server(1);
 
 /// The primary key of a row. `key as usize` is the row's index in the table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
 pub enum Key {
     /// The first row.
     X,
@@ -25,11 +23,19 @@ pub enum Key {
 impl Key {
     /// All keys, in table order.
     pub const ALL: [Self; 3] = [Self::X, Self::Y, Self::Z];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::X => "x",
+            Self::Y => "y",
+            Self::Z => "z",
+        }
+    }
 }
 
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.into())
+        f.write_str(self.name())
     }
 }
 
@@ -97,7 +103,7 @@ impl Statement {
     pub fn notation(&self, session: u16) -> String {
         match self {
             Self::Read(keys) => {
-                let names: Vec<&str> = keys.iter().map(Into::into).collect();
+                let names: Vec<&str> = keys.iter().map(|key| key.name()).collect();
                 format!("r{session}({})", names.join(","))
             }
             Self::Write(key, value) => format!("w{session}({key}={value})"),

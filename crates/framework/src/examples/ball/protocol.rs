@@ -13,16 +13,19 @@ pub(super) struct Player {
     pub(super) has_ball: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub(super) enum Message {
+    /// A throw, with its sequence number.
     Ball { number: u64 },
+    /// Acknowledges a throw.
+    #[message(reply)]
     Thanks { number: u64 },
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub(super) struct Throw;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
     Caught { number: u64 },
 }
@@ -32,27 +35,6 @@ params! {
     pub(super) struct Params {
         hold_us: u64 = 5_000,
         retry_timeout_us: Option<u64> = None,
-    }
-}
-
-impl faultscope_core::Message for Message {
-    fn name(&self) -> &'static str {
-        if self.is_reply() { "Thanks" } else { "Ball" }
-    }
-    fn is_reply(&self) -> bool {
-        matches!(self, Self::Thanks { .. })
-    }
-}
-
-impl faultscope_core::Timer for Throw {
-    fn name(&self) -> &'static str {
-        "throw"
-    }
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        "caught"
     }
 }
 

@@ -83,7 +83,7 @@ fn is_automatic(world: World<'_>) -> bool {
 }
 
 fn send(node: Node<'_>, command: Command) -> Option<Action> {
-    (node.status == Status::Up).then(|| Action::command(node.id, command.into()))
+    (node.status == Status::Up).then(|| Action::command(node.id, faultscope_core::Command::name(&command)))
 }
 
 fn send_to_all(world: World<'_>, command: Command) -> Vec<Action> {

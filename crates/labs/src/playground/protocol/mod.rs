@@ -132,23 +132,17 @@ pub(super) fn abbreviate(text: &str, max_chars: usize) -> String {
 }
 
 /// A timer of a server or a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub(super) enum Timer {
     /// A program's timer, with its name as JSON.
+    #[timer(name = "timer")]
     Program(Arc<str>),
     /// The timeout of the request with this operation id.
+    #[timer(name = "request timeout")]
     Request(u64),
     /// The timeout of a server's setup request.
+    #[timer(name = "request timeout")]
     Setup,
-}
-
-impl faultscope_core::Timer for Timer {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Program(_) => "timer",
-            Self::Request(_) | Self::Setup => "request timeout",
-        }
-    }
 }
 
 /// An operation that a client requests from a server.
@@ -345,7 +339,7 @@ impl faultscope_core::Reply for Reply {
 }
 
 /// An entry in the event log.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
     /// The program's `onTimer` ran.
     TimerRan { name: Arc<str> },
@@ -356,27 +350,10 @@ pub(super) enum Note {
     /// A client received a message that answers none of its pending requests.
     Ignored,
     /// The program applied a JSON value at an index of its log.
+    #[note(unhashed)]
     Applied { index: u64, value: Arc<str> },
     /// A service answered from an old value.
     StaleRead { read: service::StaleRead },
     /// A service received a message that is not one of its requests. As in Maelstrom, it does not reply.
     Unsupported { from: NodeId },
-}
-
-impl faultscope_core::Note for Note {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::TimerRan { .. } => "timer ran",
-            Self::Logged { .. } => "logged",
-            Self::Stopped { .. } => "stopped",
-            Self::Ignored => "ignored",
-            Self::Applied { .. } => "applied",
-            Self::StaleRead { .. } => "stale read",
-            Self::Unsupported { .. } => "unsupported",
-        }
-    }
-
-    fn is_unhashed(&self) -> bool {
-        matches!(self, Self::Applied { .. })
-    }
 }
