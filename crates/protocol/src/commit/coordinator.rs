@@ -136,7 +136,7 @@ impl Coordinator {
         disk.incarnation = disk.incarnation.saturating_add(1);
         let mut coordinator = Self {
             transactions: replay_log(&disk),
-            slots: super::paxos::recover_slots(&disk),
+            slots: paxos::recover_slots(&disk),
             open_from: VecMap::new(),
             disk,
         };

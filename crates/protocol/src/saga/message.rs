@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Order, State};
+use super::Order;
 
 /// An action requested of a service for an order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
