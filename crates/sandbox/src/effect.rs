@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::binary::stop::Stop;
 use crate::limits;
+use crate::stop::Stop;
 
 /// The file name under which a program is compiled, as it appears in stack traces.
 pub(crate) const FILE_NAME: &str = "node.js";

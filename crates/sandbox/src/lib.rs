@@ -37,6 +37,7 @@ mod pool;
 mod process;
 mod program;
 mod script;
+mod stop;
 #[cfg(test)]
 mod tests;
 
