@@ -21,14 +21,16 @@ mod host;
 mod image;
 mod instance;
 mod module;
+mod state;
 #[cfg(test)]
 mod tests;
 
 #[cfg(not(target_family = "wasm"))]
 pub use engine::native::config as engines;
 pub use error::{EngineError, ModuleError};
-pub use instance::{Instance, Output, State};
+pub use instance::{Instance, Output};
 pub use module::Module;
+pub use state::State;
 
 /// The size limit of a module's file.
 pub const MAX_MODULE_BYTES: usize = 64 << 20;

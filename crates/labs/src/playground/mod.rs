@@ -25,8 +25,7 @@ use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 use self::assumptions::ASSUMPTIONS;
 use self::model::{ChallengeModel, handler_call, parse, probe};
 use self::properties::gossip_glomers;
-use self::protocol::Challenge;
-use self::protocol::state_machine::PlaygroundNode;
+use self::protocol::{Challenge, PlaygroundNode};
 use self::strings::{command, property, setting, variant};
 use self::view::trace_failure;
 

@@ -8,8 +8,7 @@ use faultscope_sim::{Evidence, IntoEvidence, Observation, Property, StepKind};
 
 use super::{Goal, eventually, history_outcome};
 use crate::playground::protocol::kafka::Offsets;
-use crate::playground::protocol::state_machine::PlaygroundNode;
-use crate::playground::protocol::{Answer, Operation, Reply, Request, message_id};
+use crate::playground::protocol::{Answer, Operation, PlaygroundNode, Reply, Request, message_id};
 use crate::playground::strings::{evidence, property};
 use crate::playground::{Step, World};
 

@@ -26,9 +26,8 @@ use faultscope_sim::{
 };
 
 use super::protocol::client::{expected_reply, request_body};
-use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{
-    Answer, Challenge, Note, Operation, Reply, Request, abbreviate, is_same_json, message_id,
+    Answer, Challenge, Note, Operation, PlaygroundNode, Reply, Request, abbreviate, is_same_json, message_id,
 };
 use super::strings::{evidence, property};
 use super::{Step, World};

@@ -8,8 +8,7 @@ use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_sim::{History, StepKind};
 
 use crate::playground::protocol::go_log::without_timestamp;
-use crate::playground::protocol::state_machine::PlaygroundNode;
-use crate::playground::protocol::{Answer, Note, Operation, Reply};
+use crate::playground::protocol::{Answer, Note, Operation, PlaygroundNode, Reply};
 use crate::playground::{Step, World};
 
 /// The clients' view of the run.

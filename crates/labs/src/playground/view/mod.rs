@@ -23,9 +23,9 @@ use self::fields::{cheap_state, state};
 use self::history::{Observation, Observations};
 use super::model::ChallengeModel;
 use super::properties::leader_name;
-use super::protocol::state_machine::PlaygroundNode;
 use super::protocol::{
-    Answer, Challenge, Message, Operation, Params, Reply, Request, abbreviate, parse_for_display,
+    Answer, Challenge, Message, Operation, Params, PlaygroundNode, Reply, Request, abbreviate,
+    parse_for_display,
 };
 use super::{Node, World, strings};
 

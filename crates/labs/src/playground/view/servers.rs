@@ -7,8 +7,7 @@ use faultscope_sim::Status;
 
 use super::history::Observations;
 use super::{LINE_HEIGHT, describe};
-use crate::playground::protocol::abbreviate;
-use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{PlaygroundNode, abbreviate};
 use crate::playground::{Node, World, strings};
 
 /// The largest number of servers on a circle.

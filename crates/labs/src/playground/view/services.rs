@@ -7,9 +7,8 @@ use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_scene::{ColorToken, Rect};
 
 use super::LINE_HEIGHT;
-use crate::playground::protocol::abbreviate;
 use crate::playground::protocol::service::Service;
-use crate::playground::protocol::state_machine::PlaygroundNode;
+use crate::playground::protocol::{PlaygroundNode, abbreviate};
 use crate::playground::{Node, World, strings};
 
 /// Draws the services at the right or the top of `area`, and removes their space from it.
