@@ -1,7 +1,7 @@
 //! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
 
 use faultscope_controller::intent::{ErasedValue, Intent};
-use faultscope_controller::view::binary::{first_run, replace_program, run_for_file};
+use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::lab::Lab;
 use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::time::Instant;
 use std::{env, fs};
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use serde_json::{Value, json};
 
 use super::benchmarks::timed_request;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use data_encoding::BASE64URL_NOPAD;
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::run::import::percent_decode;
 use faultscope_sim::hash_text;
 

@@ -1,7 +1,7 @@
 //! The runs that the lab page shows for a task: to the student who does it, and to the teacher who reviews it.
 
-use faultscope_framework::analysis::fault_level::DEFAULT_DURATION_US;
 use faultscope_framework::analysis::grade::{Assignment as Goal, Grade};
+use faultscope_framework::analysis::program::DEFAULT_DURATION_US;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::lesson_progress::LessonProgress;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::iter::Sum;
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_practice::Text;
 
 use crate::strings;

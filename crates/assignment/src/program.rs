@@ -1,7 +1,7 @@
 //! Checks a student's program, one run at a time.
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, DEFAULT_SEEDS, FaultLevel, LevelRun};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::{Lab, Variant, code_setting};
 use faultscope_framework::run::session::Session;

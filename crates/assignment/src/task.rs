@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_framework::lab::{Lab, LessonSource, Variant};
 use faultscope_framework::run::lesson::{self, Lesson};

@@ -6,7 +6,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::check::{FaultPlan, NemesisOptions};
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::parse_duration_us;
 use faultscope_framework::render::export::MAX_ANIMATION_FRAMES;

@@ -23,7 +23,6 @@ mod lesson_pacing;
 mod list;
 mod markdown;
 mod program;
-mod program_file;
 mod progress;
 mod quiz;
 mod rules;

@@ -1,14 +1,16 @@
 //! Checks and grades a user's program, one fault level at a time.
 
+pub(crate) mod file;
+
 use std::fs;
 use std::io::Write;
 use std::ops::Range;
 use std::path::Path;
 
 use faultscope_assignment::program::{LevelTotals, describe_result, trials};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_DURATION_US, FaultLevel};
+use faultscope_framework::analysis::program::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement,
+};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
@@ -20,9 +22,9 @@ use faultscope_sim::RunSpec;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::{Value, json};
 
+use self::file::Submitted;
 use crate::arguments::{CheckArgs, FaultsArg};
 use crate::error::{CliError, CliOutcome};
-use crate::program_file::{self, Submitted};
 use crate::progress;
 
 /// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not
@@ -250,7 +252,7 @@ pub(crate) fn grade(
     lang: Lang,
 ) -> Result<(&'static str, String), String> {
     let mut spec = goal.clone();
-    match program_file::read_submission(path, lang)? {
+    match file::read_submission(path, lang)? {
         Submitted::Program(value) => code_setting::set(&mut spec, value),
         Submitted::Refused(reason) => return Ok(("refused", reason)),
     }

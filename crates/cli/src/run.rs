@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use faultscope_framework::analysis::check::Trial;
-use faultscope_framework::analysis::fault_level::CheckPlan;
+use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::coding_task::FINAL_READS_US;
@@ -23,7 +23,7 @@ use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, ScheduledAction};
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
 use crate::input::{read_bytes, read_file};
-use crate::{program_file, progress, script, suggestions};
+use crate::{program, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.
 const DEFAULT_UNTIL_US: u64 = 10_000_000;
@@ -242,7 +242,7 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         spec.settings.push((key, value));
     }
     if let Some(file) = &selection.node {
-        program_file::set_node(&mut spec, file)?;
+        program::file::set_node(&mut spec, file)?;
     }
     check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
     check_action_targets(original, &spec, selection.node.is_some())?;

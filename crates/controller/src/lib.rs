@@ -20,6 +20,7 @@ pub mod notice;
 mod panel_params;
 pub mod panes;
 pub mod practice;
+pub mod program;
 pub mod progress;
 pub mod reopen;
 pub mod session_handle;

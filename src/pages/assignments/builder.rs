@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
-use faultscope_framework::analysis::fault_level::FaultLevel;
+use faultscope_framework::analysis::program::FaultLevel;
 use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
 use yew::prelude::*;

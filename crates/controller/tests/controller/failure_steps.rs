@@ -1,11 +1,11 @@
 //! The failure of each challenge's starter leads to the steps that caused it.
 
 use faultscope_controller::intent::Intent;
-use faultscope_controller::view::failure::Failure;
+use faultscope_controller::program::failure::Failure;
 use faultscope_controller::worker::handlers::handle_request;
 use faultscope_controller::worker::request::Request;
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::fault_level::DEFAULT_SEEDS;
+use faultscope_framework::analysis::program::DEFAULT_SEEDS;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::Lang;

@@ -22,7 +22,7 @@ use faultscope_core::collections::{VecMap, sort_by_key};
 use faultscope_sim::{Action, Evidence, Run, RunSpec, ScheduledAction};
 
 use crate::analysis::assumptions::{self, AssumptionViolation};
-use crate::analysis::fault_level::CheckPlan;
+use crate::analysis::program::CheckPlan;
 use crate::analysis::shrink::{TestOutcome, ddmin, repairs};
 use crate::analysis::verdict::{self, PropertyVerdict};
 use crate::lab::code_setting;

@@ -5,15 +5,12 @@ pub mod check;
 pub mod counterexample_lessons;
 
 pub mod ablation;
-mod adversary;
-pub mod efficiency;
 pub mod exercise_trials;
 pub mod experiment;
 pub mod explain;
 pub mod explore;
-pub mod failure_report;
-pub mod fault_level;
 pub mod grade;
+pub mod program;
 pub mod random_stream;
 pub mod shrink;
 pub mod statistics;

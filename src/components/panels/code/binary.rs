@@ -1,7 +1,7 @@
 //! The parts of the code panel that offer and describe a compiled program.
 
 use faultscope_controller::intent::{Intent, Overlay};
-use faultscope_controller::view::binary::{BUILD_COMMAND, format_size};
+use faultscope_controller::program::binary::{BUILD_COMMAND, format_size};
 use faultscope_framework::lab::i18n::Lang;
 use yew::prelude::*;
 

@@ -5,9 +5,9 @@
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
-use faultscope_controller::view::bug_search::{BugSearch, LevelStatus};
-use faultscope_controller::view::efficiency::EfficiencyCheck;
-use faultscope_controller::view::failure::Failure;
+use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
+use faultscope_controller::program::efficiency::EfficiencyCheck;
+use faultscope_controller::program::failure::Failure;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::i18n::Lang;

@@ -1,6 +1,6 @@
 //! What the program did in the step at the cursor.
 
-use faultscope_controller::view::failure::Failure;
+use faultscope_controller::program::failure::Failure;
 use faultscope_framework::lab::coding_task::HandlerCall;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;

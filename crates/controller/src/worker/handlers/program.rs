@@ -3,9 +3,7 @@
 use std::cell::RefCell;
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, FaultLevel};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement};
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;

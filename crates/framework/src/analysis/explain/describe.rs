@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 
 use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
-use crate::analysis::failure_report::FailureReport;
+use crate::analysis::program::FailureReport;
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::{PropertyVerdict, evaluate_property};
 use crate::lab::Correctness;

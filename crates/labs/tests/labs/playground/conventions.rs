@@ -1,10 +1,10 @@
 //! Tests Maelstrom's conventions: what is valid in the original challenges passes, and real bugs are found.
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::efficiency::Measurement;
-use faultscope_framework::analysis::failure_report::FailureReport;
-use faultscope_framework::analysis::fault_level::FaultLevel::{self, Crashes, Loss, Partitions};
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_DURATION_US, Violation};
+use faultscope_framework::analysis::program::FaultLevel::{self, Crashes, Loss, Partitions};
+use faultscope_framework::analysis::program::{
+    CheckPlan, DEFAULT_DURATION_US, FailureReport, Measurement, Violation,
+};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;

@@ -1,7 +1,7 @@
 //! Tests that the fault levels find classic bugs and shortcuts, and accept slow but correct programs.
 
-use faultscope_framework::analysis::fault_level::FaultLevel::{Crashes, Loss, Partitions};
-use faultscope_framework::analysis::fault_level::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
+use faultscope_framework::analysis::program::FaultLevel::{Crashes, Loss, Partitions};
+use faultscope_framework::analysis::program::{CheckPlan, DEFAULT_SEEDS, FaultLevel};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;

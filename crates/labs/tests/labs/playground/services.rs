@@ -1,7 +1,7 @@
 //! Tests the key-value services from a program's point of view.
 
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::analysis::failure_report::FailureReport;
+use faultscope_framework::analysis::program::FailureReport;
 
 use super::names::diagram_text;
 use super::*;
@@ -107,7 +107,7 @@ fn addressing_a_missing_service_is_an_error() {
     let computed = COUNTER.replace("'lin-kv'", "'lin' + '-kv'");
     for (id, source, advice) in [("lin-kv", COUNTER, "g-counter"), ("g-counter", &computed, "quotes")] {
         let shrunk = assert_fails(id, source, FaultLevel::None, "no-errors").shrink();
-        let message = fault_level::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
+        let message = program::describe_failure(&LAB, "no-errors", &shrunk, Lang::En);
         assert!(message.contains("lin-kv") && message.contains(advice), "{message}");
     }
 }

@@ -1,7 +1,7 @@
 //! Tests that the log and transaction challenges find each anomaly, and accept unusual but correct programs.
 
 use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::analysis::fault_level::{DEFAULT_DURATION_US, FaultLevel};
+use faultscope_framework::analysis::program::{DEFAULT_DURATION_US, FaultLevel};
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_labs::playground::LAB;

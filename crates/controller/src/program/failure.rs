@@ -1,14 +1,14 @@
 //! A failure that *Find a bug* has found, and the navigation to the steps that led to it.
 
-use faultscope_framework::analysis::failure_report::FailureReport;
+use faultscope_framework::analysis::program::FailureReport;
 use faultscope_framework::lab::coding_task::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Property, RunSpec};
 use serde_json::Value;
 
-use super::violations;
 use crate::intent::Intent;
+use crate::view::violations;
 
 /// The failure of a user's program.
 pub struct Failure {

@@ -7,7 +7,7 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, LinkSelector};
 
 use super::{Adversary, LASTING_LOSS_PPM};
-use crate::analysis::fault_level::FaultLevel;
+use crate::analysis::program::FaultLevel;
 
 /// The lengths of a run's successive faults in milliseconds, by seed. The longest is Maelstrom's mean interval, so that
 /// exponential backoff still recovers before the final reads.

@@ -11,7 +11,7 @@ use faultscope_sim::{Action, Latency, LinkSelector, MessageId, Step};
 
 use super::traffic::Traffic;
 use super::{Adversary, REQUEST_US};
-use crate::analysis::fault_level::FaultLevel;
+use crate::analysis::program::FaultLevel;
 use crate::lab::coding_task::Probe;
 
 /// The delay of a late message, in microseconds.

@@ -1,11 +1,15 @@
-//! Checks a user's program under increasingly hard faults.
+//! Checks a user's program under increasingly hard faults, explains its failures and measures its efficiency.
 
+mod adversary;
+mod efficiency;
+mod failure_report;
 mod plan;
 
 use faultscope_sim::FaultKind;
 
+pub use self::efficiency::{EfficiencyReport, Measurement};
+pub use self::failure_report::FailureReport;
 pub use self::plan::CheckPlan;
-use crate::analysis::adversary;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
@@ -51,7 +55,7 @@ impl FaultLevel {
             [self as usize]
     }
 
-    pub(super) fn kinds(self) -> &'static [FaultKind] {
+    fn kinds(self) -> &'static [FaultKind] {
         use FaultKind::{Crash, Latency, Loss, OneWayPartition, Partition};
         &[Loss, Latency, Partition, OneWayPartition, Crash][..[0, 2, 4, 5][self as usize]]
     }

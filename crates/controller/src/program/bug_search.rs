@@ -1,6 +1,6 @@
 //! *Find a bug*: checks a program at each fault level in a worker, until a run violates a property.
 
-use faultscope_framework::analysis::fault_level::CheckPlan;
+use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;

@@ -15,7 +15,7 @@ use faultscope_sim::{Action, ActionTime, LinkSelector, Nemesis, ScheduledAction,
 
 use self::traffic::Traffic;
 use crate::analysis::check::{RunningTrial, Trial};
-use crate::analysis::fault_level::{CheckPlan, FaultLevel};
+use crate::analysis::program::{CheckPlan, FaultLevel};
 use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::lab::coding_task::Probe;

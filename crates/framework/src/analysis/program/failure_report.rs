@@ -3,7 +3,7 @@
 use faultscope_sim::Property;
 use serde_json::Value;
 
-use crate::analysis::fault_level::describe_failure;
+use crate::analysis::program::describe_failure;
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
 use crate::lab::Lab;
