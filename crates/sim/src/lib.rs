@@ -114,9 +114,22 @@ pub struct SimConfig {
 }
 
 impl SimConfig {
-    /// Returns whether a node has the [`SERVICE_ROLE`].
-    pub fn is_service(&self, id: NodeId) -> bool {
+    /// Returns whether a node is subject to random faults. See [`NodeSpec::may_fail`].
+    pub fn may_fail(&self, id: NodeId) -> bool {
         // A client's code is beyond the end of the list.
-        self.nodes.get(usize::from(id.code()) - 1).is_some_and(|node| node.role == SERVICE_ROLE)
+        self.nodes.get(usize::from(id.code()) - 1).is_none_or(NodeSpec::may_fail)
+    }
+
+    /// Returns the initial servers in the zone with this 0-based index.
+    pub fn servers_in_zone(&self, zone: u16) -> impl Iterator<Item = NodeId> {
+        let servers = self.nodes.iter().filter(|node| !node.id.is_client() && node.may_fail());
+        servers.filter(move |node| node.zone == zone).map(|node| node.id)
+    }
+}
+
+impl NodeSpec {
+    /// Returns whether the node is subject to random faults, which it is unless it has the [`SERVICE_ROLE`].
+    pub const fn may_fail(&self) -> bool {
+        self.role != SERVICE_ROLE
     }
 }

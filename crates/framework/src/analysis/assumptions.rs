@@ -121,8 +121,8 @@ pub fn violations(session: &Session, until_us: u64) -> Vec<AssumptionViolation> 
             ));
         }
     }
-    // A service keeps its data in memory.
-    if applied().any(|action| matches!(action, Action::Crash { node, .. } if config.is_service(*node))) {
+    // A node that is not expected to fail keeps its data in memory.
+    if applied().any(|action| matches!(action, Action::Crash { node, .. } if !config.may_fail(*node))) {
         kinds.push(FaultKind::LostDisk);
     }
     kinds.retain(|kind| !assumptions.faults.contains(kind));
@@ -301,12 +301,8 @@ fn peak_servers_down<'a>(
         match *action {
             Action::Crash { node, .. } if !node.is_client() => _ = recovered_at_us.insert(node, u64::MAX),
             Action::Zone { zone, node_action: NodeAction::Crash } => {
-                for node in config
-                    .nodes
-                    .iter()
-                    .filter(|node| node.zone == zone && !node.id.is_client() && !config.is_service(node.id))
-                {
-                    recovered_at_us.insert(node.id, u64::MAX);
+                for node in config.servers_in_zone(zone) {
+                    recovered_at_us.insert(node, u64::MAX);
                 }
             }
             _ => {}

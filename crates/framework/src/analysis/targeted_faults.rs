@@ -296,20 +296,20 @@ impl FaultInjector<'_> {
         let deadline_us = deadline_us.min(self.nemesis.window_us.end);
         let (events, mut found) = (&mut self.events, None);
         let config = self.run.config().clone();
-        let can_fail = |id: &NodeId| !config.is_service(*id);
+        let may_fail = |id: &NodeId| config.may_fail(*id);
         while found.is_none() && self.run.len() < self.max_steps {
             let played = self.run.play_with_observer(deadline_us, 1, |_, step| {
-                let Some(node) = step.node.filter(can_fail) else { return };
+                let Some(node) = step.node.filter(may_fail) else { return };
                 for name in event_names(step) {
                     let occurrences = events.entry((name, node)).or_default();
                     if found.is_none() && is_awaited(name, node, step.at_us - occurrences.last_us) {
-                        let sent = step.sent.iter().filter(|sent| can_fail(&sent.to));
+                        let sent = step.sent.iter().filter(|sent| may_fail(&sent.to));
                         let ids =
                             sent.map(|sent| MessageId { from: node, to: sent.to, ordinal: sent.ordinal });
                         found = Some(FaultTrigger {
                             at_us: step.at_us,
                             node,
-                            from: step.from.filter(can_fail),
+                            from: step.from.filter(may_fail),
                             sent: ids.collect(),
                         });
                     }

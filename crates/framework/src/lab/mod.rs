@@ -502,8 +502,7 @@ impl<P: Protocol> ClusterSpec<TypedFactory<P>> {
             .zip(roles)
             .map(|(number, role)| NodeSpec { id: NodeId::server(number), role, zone: 0 })
             .collect();
-        let max_servers =
-            node_configs.iter().filter(|node| node.role != faultscope_sim::SERVICE_ROLE).count();
+        let max_servers = node_configs.iter().filter(|node| node.may_fail()).count();
         node_configs.extend((1..=clients).map(|number| NodeSpec {
             id: NodeId::client(number),
             role: 0,

@@ -249,7 +249,7 @@ impl Adversary<'_> {
             let has_played = self.execution.observe(deadline_us, 1, &mut |step| {
                 // Services never fail, so their messages are hidden from the strategies.
                 let mut step = step.clone();
-                step.sent.retain(|sent| !config.is_service(sent.from) && !config.is_service(sent.to));
+                step.sent.retain(|sent| config.may_fail(sent.from) && config.may_fail(sent.to));
                 self.traffic.record(&step);
                 found = is_awaited(&self.traffic, &step).then_some(step);
             });

@@ -249,11 +249,10 @@ fn draw_pauses(config: &SimConfig, nemesis: &Nemesis, start_us: u64) -> Vec<Sche
 fn draw_early_crash(draws: &mut RandomStream, config: &SimConfig, nemesis: &Nemesis) -> Vec<ScheduledAction> {
     let may_crash = |node: &NodeId| match node.is_client() {
         true => nemesis.kinds.contains(&FaultKind::CrashClient),
-        false => {
-            nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0 && !config.is_service(*node)
-        }
+        false => nemesis.kinds.contains(&FaultKind::Crash) && nemesis.max_down > 0,
     };
-    let nodes: Vec<NodeId> = config.nodes.iter().map(|node| node.id).filter(may_crash).collect();
+    let nodes: Vec<NodeId> =
+        config.servers.iter().chain(&*config.clients).copied().filter(may_crash).collect();
     let Some(node) = draws.choose(&nodes) else { return Vec::new() };
     let mut run = Run::new(Arc::new(SimConfig { properties: Vec::new(), ..config.clone() }), Vec::new());
     let mut durable_us = None;
@@ -281,10 +280,7 @@ fn draw_command(
     preferred: Option<NodeId>,
 ) -> Option<Action> {
     let nodes = |is_client: bool, role: Option<u8>| -> Vec<NodeId> {
-        let specs = config
-            .nodes
-            .iter()
-            .filter(|spec| spec.id.is_client() == is_client && !config.is_service(spec.id));
+        let specs = config.nodes.iter().filter(|spec| spec.id.is_client() == is_client && spec.may_fail());
         specs.filter(|spec| role.is_none_or(|role| spec.role == role)).map(|spec| spec.id).collect()
     };
     let targets = match schema.target {

@@ -38,6 +38,6 @@ impl Session {
     pub fn services(&self) -> Services {
         let (config, aliases) = (self.run().config(), self.aliases());
         let ids = config.nodes.iter().map(|node| node.id);
-        Services(ids.map(|id| (id, config.is_service(id).then(|| aliases.get(id)))).collect())
+        Services(ids.map(|id| (id, !config.may_fail(id).then(|| aliases.get(id)))).collect())
     }
 }

@@ -33,8 +33,7 @@ fn open(source: &str, fields: &str) -> Session {
 fn lost_service_messages(session: &Session) -> usize {
     let mut count = 0;
     session.run().replay_world(session.len(), |world, step| {
-        let has_service =
-            [step.from, step.node].into_iter().flatten().any(|id| world.config().is_service(id));
+        let has_service = [step.from, step.node].into_iter().flatten().any(|id| !world.config().may_fail(id));
         let is_down =
             world.servers().any(|it| Some(it.id) == step.node && it.status == faultscope_sim::Status::Down);
         count += usize::from(step.kind == faultscope_sim::StepKind::Lost && has_service && !is_down);
@@ -69,7 +68,7 @@ fn swarm_trials_spare_services() {
         let spec = trial.swarm(&["servers", "zones"]).spec();
         let mut session = Session::at_start(&LAB, &spec).unwrap();
         let mut nodes = spec.actions.iter().flat_map(|it| it.action.nodes());
-        assert!(!nodes.any(|id| session.run().config().is_service(id)), "{spec}");
+        assert!(!nodes.any(|id| !session.run().config().may_fail(id)), "{spec}");
         session.play_ahead(until_us, 500);
         assert_eq!((session.world().services().len(), lost_service_messages(&session)), (1, 0), "{spec}");
     }
