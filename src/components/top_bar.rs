@@ -55,8 +55,8 @@ fn variant_picker(
     props: &TopBarProps,
 ) -> Html {
     let lang = props.lang;
-    // Coding tasks are neither correct nor flawed, and the editor has its own menu for choosing one.
-    if current.coding_task().is_some() {
+    // What the user writes is neither correct nor flawed, and the editor has its own menu of variants.
+    if current.info().traits.has_editor {
         return Html::default();
     }
     let (correct, flawed) = split_by_correctness(lab.variants);
@@ -168,7 +168,7 @@ fn correct_count_label(count: usize, lang: Lang) -> String {
 
 fn views(props: &TopBarProps) -> Html {
     let (handle, on_intent) = (props.handle.clone(), props.on_intent.clone());
-    let has_practice = handle.read().variant().coding_task().is_none();
+    let has_practice = !handle.read().traits().has_editor;
     let on_select = Callback::from(move |view| match view {
         Some(view) => on_intent.emit(Intent::SetViewMode(view)),
         None => lab_views::open_practice(&handle.read()),

@@ -172,7 +172,7 @@ fn resolve(lab: &'static Lab, item: &Item, read: LessonReader<'_>) -> Option<(Te
             (text!(strings::EXERCISE_ITEM, title = lesson.title), vec![TaskKind::Exercise(lesson)])
         }
         ItemKind::Challenge(level) => {
-            let variant = lab.variant(&item.id).filter(|variant| variant.coding_task().is_some())?;
+            let variant = lab.variant(&item.id).filter(|variant| variant.info().traits.has_editor)?;
             let title = text!(strings::CHALLENGE_ITEM, title = variant.info().title, level = level.title());
             (title, vec![TaskKind::Challenge(variant, level)])
         }

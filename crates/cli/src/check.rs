@@ -15,7 +15,7 @@ use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{Aliases, Session};
+use faultscope_framework::run::session::{Session, with_display_ids};
 use faultscope_sim::{PropertyKind, RunSpec};
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use serde_json::{Map, Value, json};
@@ -404,7 +404,7 @@ fn report_json(
 }
 
 fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRun) -> Value {
-    let aliases = Aliases::of_run(lab, &shrunk.run);
+    let display = |text: String| with_display_ids(lab, &shrunk.run, &text).into();
     let mut fields = Map::new();
     fields.insert("seed".into(), seed.into());
     if let Some(step) = shrunk.run.cursor {
@@ -412,10 +412,10 @@ fn counterexample_json(lab: &'static Lab, seed: u64, id: &str, shrunk: &ShrunkRu
     }
     if let PropertyVerdict::Violated { evidence, at_us, .. } = &shrunk.verdict {
         fields.insert("at_us".into(), (*at_us).into());
-        fields.insert("finding".into(), aliases.apply(&lab.describe_evidence(id, evidence, Lang::En)).into());
+        fields.insert("finding".into(), display(lab.describe_evidence(id, evidence, Lang::En)));
     }
     if let Some(reason) = shrunk.reason(Lang::En) {
-        fields.insert("reason".into(), aliases.apply(&reason).into());
+        fields.insert("reason".into(), display(reason));
     }
     fields.insert("actions".into(), shrunk.run.actions.len().into());
     fields.insert("replays".into(), shrunk.replays.into());
@@ -540,7 +540,7 @@ fn write_counterexample(
         _ => shrunk.reason(Lang::En),
     };
     if let Some(message) = message {
-        writeln!(out, "  {}", Aliases::of_run(lab, &shrunk.run).apply(&message))?;
+        writeln!(out, "  {}", with_display_ids(lab, &shrunk.run, &message))?;
     }
     let minimal = if shrunk.is_minimal { "all necessary" } else { "possibly not minimal" };
     let (actions, replays) = (shrunk.run.actions.len(), shrunk.replays);

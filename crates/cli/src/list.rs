@@ -37,7 +37,7 @@ fn write_lab(lab: &Lab, with_settings: bool, out: &mut dyn Write) -> std::io::Re
     for variant in lab.variants {
         let info = variant.info();
         let (label, description) = match info.correctness {
-            _ if variant.coding_task().is_some() => ("challenge", en(info.sentence)),
+            _ if info.traits.has_editor => ("challenge", en(info.sentence)),
             Correctness::Correct => ("correct", en(info.sentence)),
             Correctness::Naive { flaw, .. } => ("naive", en(flaw)),
         };
@@ -126,7 +126,7 @@ fn lab_json(lab: &Lab) -> Result<Value, CliError> {
         "sentence": localized_json(lab.sentence),
         "problem": localized_json(lab.problem),
         "broken_by": localized_json(lab.broken_by),
-        "runs_user_code": lab.variants.iter().any(|variant| variant.coding_task().is_some()),
+        "runs_user_code": lab.variants.iter().any(|variant| variant.info().traits.has_editor),
         "opening": lab.opening,
         "miniature": lab.preview_spec,
         "variants": variants,

@@ -4,21 +4,19 @@ use std::io::Write;
 use std::path::Path;
 
 use faultscope_framework::analysis::check::Trial;
-use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::coding_task::FINAL_READS_US;
 use faultscope_framework::lab::i18n::{Lang, excerpt};
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Variant, code_setting, config_builder};
+use faultscope_framework::lab::{Variant, config_builder};
 use faultscope_framework::render::export::AnimationOptions;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
-use faultscope_framework::run::session::{Services, Session, SessionEvent};
+use faultscope_framework::run::session::{Session, SessionEvent};
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::{import, link};
 use faultscope_labs::{LABS, catalogue};
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec, ScheduledAction};
+use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
 use crate::error::{CliError, CliOutcome};
@@ -92,8 +90,7 @@ pub(crate) fn end_time_us(spec: &RunSpec, requested_us: Option<u64>) -> Result<u
         return Ok(until_us);
     }
     let session = open_without_actions(spec)?;
-    let is_finite = CheckPlan::new(session.variant(), session.settings()).is_finite;
-    let after_us = if is_finite { FINAL_READS_US } else { AFTER_ACTIONS_US };
+    let after_us = session.variant().final_reads_us(session.settings()).unwrap_or(AFTER_ACTIONS_US);
     let default_us = DEFAULT_UNTIL_US.max(last_us.saturating_add(after_us));
     if default_us <= MAX_IMPLICIT_UNTIL_US {
         return Ok(default_us);
@@ -245,30 +242,8 @@ pub(crate) fn resolve_spec(selection: &RunSelection) -> Result<RunSpec, CliError
         program::file::set_node(&mut spec, file)?;
     }
     check_overridden_settings(&spec, &parse_settings(&selection.set)?)?;
-    check_action_targets(original, &spec, selection.node.is_some())?;
+    program::check_action_targets(original, &spec, selection.node.is_some())?;
     Ok(spec)
-}
-
-/// Rejects overrides that would move an action of the `original` run to another kind of node.
-fn check_action_targets(mut original: RunSpec, spec: &RunSpec, has_node: bool) -> Result<(), CliError> {
-    let Some(lab) = faultscope_labs::lab(&spec.lab) else { return Ok(()) };
-    let program = |spec: &RunSpec| spec.settings.iter().find(|(key, _)| key == code_setting::KEY).cloned();
-    // A run spec without a program, as `check` prints it, describes a run of the program in `--node`.
-    if has_node && program(&original).is_none() {
-        original.settings.extend(program(spec));
-    }
-    let (before, after) = (Services::of_run(lab, &original), Services::of_run(lab, spec));
-    for ScheduledAction { action, .. } in &spec.actions {
-        let Some(node) = before.changed_node(&after, action) else { continue };
-        let [was, is] = [&before, &after].map(|services| services.name(node));
-        return Err(CliError::Input(format!(
-            "{action}: {node} is {} in the given run, but {} with these options; remove that action, or write the \
-             options into the run spec",
-            was.unwrap_or("not a service"),
-            is.unwrap_or("not a service"),
-        )));
-    }
-    Ok(())
 }
 
 /// Rejects a setting in `given` that another setting overrides. An overridden setting in the run spec only causes

@@ -126,7 +126,7 @@ fn initial_view_mode(session: &Session, environment: &Environment) -> ViewMode {
         || session.user_lesson().is_some()
         || session.panels().iter().any(|panel| panel == RECORDER_PARAM);
     // *Learn* has the most space for the editor.
-    let has_editor = session.variant().coding_task().is_some() && session.panels().is_empty();
+    let has_editor = session.traits().has_editor && session.panels().is_empty();
     let is_plain = (environment.is_lab_link || is_untouched || is_lesson || has_editor)
         && session.comparison().is_none();
     let prefers_inspect = environment.is_embedded || environment.prefers_inspect;
@@ -170,9 +170,9 @@ impl Controller {
         self.open_requested_lesson(requested_lesson);
         self.restore_panels();
         self.open_comparison();
-        // Dropping a binary acts like *Run*.
-        let is_binary = self.run.read().settings().binary_digest().is_some();
-        let plays = is_binary && !self.environment.is_embedded && self.lesson.state == LessonState::About;
+        // Dropping the file that a run needs acts like *Run*.
+        let needs_file = self.run.read().settings().needs_file();
+        let plays = needs_file && !self.environment.is_embedded && self.lesson.state == LessonState::About;
         self.start_loading(if plays { AfterLoading::Play } else { AfterLoading::Stay });
         self.start_opening();
         if std::mem::take(&mut self.resumes_playback) {

@@ -145,7 +145,7 @@ impl DiagramCanvas {
         options.highlight.outline(&mut scene, session);
         if let Some((from, to)) = self.gesture.borrow().line() {
             let positions = node_centers(&scene);
-            draw_partition_line(&mut scene, from, to, &positions, &session.aliases());
+            draw_partition_line(&mut scene, from, to, &positions, &|id| session.display_id(id));
         }
         self.present(scene, session.cursor_position(), options);
     }

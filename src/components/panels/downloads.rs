@@ -43,7 +43,7 @@ pub(super) fn Downloads(props: &PanelProps) -> Html {
     html! {
         <section class="downloads" aria-labelledby="downloads">
             <h3 class="label" id="downloads">{ strings::EXPORT.get(lang) }</h3>
-            if props.handle.read().settings().binary_digest().is_some() {
+            if props.handle.read().settings().needs_file() {
                 <p class="note">{ strings::EXPORT_BINARY_NOTE.get(lang) }</p>
             }
             <div class="setting">

@@ -250,8 +250,7 @@ fn RawActionForm(props: &FormProps) -> Html {
     };
     let oninput = callback!([draft], move |event: InputEvent| draft.set(field_value(&event)));
     let is_invalid = parse_error.is_some();
-    let help =
-        session.settings().binary_digest().map_or(strings::AS_TEXT_HELP, |_| strings::BINARY_ACTION_HELP);
+    let help = if session.renumbers_servers() { strings::BINARY_ACTION_HELP } else { strings::AS_TEXT_HELP };
     html! {
         <fieldset class={classes!("form", is_invalid.then_some("wrong"))}>
             <legend class="label">{ strings::AS_TEXT.get(lang) }</legend>
@@ -266,12 +265,9 @@ fn RawActionForm(props: &FormProps) -> Html {
 /// Renders the apply button, the action in run spec syntax, and a warning if it is outside the fault model.
 fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent: &Callback<Intent>) -> Html {
     let disabled = action.is_none();
-    // Beside a binary's ids, those of the run spec would seem to name other servers.
-    let action_text = action
-        .as_ref()
-        .filter(|_| session.settings().binary_digest().is_none())
-        .map(ToString::to_string)
-        .unwrap_or_default();
+    // Beside renumbered servers, the ids of the run spec would seem to name other ones.
+    let action_text =
+        action.as_ref().filter(|_| !session.renumbers_servers()).map(ToString::to_string).unwrap_or_default();
     let unassumed = action.as_ref().and_then(|action| fault_outside_model(session, action));
     let onclick = callback!([on_intent], move |_: MouseEvent| {
         if let Some(action) = &action {

@@ -90,6 +90,6 @@ pub(crate) struct PanelProps {
 
 /// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
-    let (name, id) = (session.node_name(node, lang), session.aliases().get(node));
+    let (name, id) = (session.node_name(node, lang), session.display_id(node));
     if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
 }

@@ -178,7 +178,7 @@ fn title_and_names(draft: &Draft, session: &Session, editor: &Editor, lang: Lang
             draft.names.push((id.clone(), value.to_owned()));
         });
         field(
-            session.aliases().get(node.id),
+            session.display_id(node.id),
             value.unwrap_or_default(),
             session.node_name(node.id, lang),
             oninput,

@@ -37,7 +37,7 @@ pub(crate) fn ShareSheet(LessonProps { panel: props, lesson_state, .. }: &Lesson
     let name = session.lab().title.get(lang);
     let title = warning.as_ref().map_or_else(|| name.to_owned(), |warning| format!("{name}; {warning}"));
     let frame = iframe_snippet(&base_url, &run, &options, &title);
-    let note = session.settings().binary_digest().map_or(strings::SHARE_NOTE, |_| strings::SHARE_BINARY_NOTE);
+    let note = if session.settings().needs_file() { strings::SHARE_BINARY_NOTE } else { strings::SHARE_NOTE };
     html! {
         <Sheet title={strings::SHARE.get(lang)} class="sharing" {lang} on_intent={props.on_intent.clone()}>
             <p class="note">{ note.get(lang) }</p>

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::worker::request::Request;
-use faultscope_framework::lab::coding_task::TracedStep;
+use faultscope_framework::lab::failure_trace::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;

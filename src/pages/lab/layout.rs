@@ -356,7 +356,7 @@ impl LabPage {
         {
             LazyView::Recorder(panel)
         } else if *self.controller.lesson_state() == LessonState::About
-            && self.controller.session().read().variant().coding_task().is_some()
+            && self.controller.session().read().traits().has_editor
         {
             LazyView::Editor(panel)
         } else {

@@ -13,7 +13,8 @@ use crate::comparison::ComparisonRun;
 use crate::effect::Effect;
 use crate::intent::BranchIntent;
 use crate::notice::Notice;
-use crate::reopen::{self, ReopenedRun};
+use crate::program::spec_with_program;
+use crate::reopen::ReopenedRun;
 use crate::session_handle::SessionHandle;
 use crate::strings;
 use crate::view_mode::ViewMode;
@@ -142,7 +143,7 @@ impl Controller {
 
     /// Plays the displayed run with another program, and reports the actions that no longer apply.
     pub(super) fn run_program(&mut self, code: String) {
-        let (spec, omitted) = reopen::spec_with_program(&self.run.read(), code);
+        let (spec, omitted) = spec_with_program(&self.run.read(), code);
         self.show_spec(&spec.to_string(), AfterLoading::Play);
         self.notice = self.notice.take().or(self.omission_notice(&omitted));
     }

@@ -1,8 +1,8 @@
 //! *Find a bug*: checks a program at each fault level in a worker, until a run violates a property.
 
 use faultscope_framework::analysis::program::CheckPlan;
-use faultscope_framework::lab::coding_task::OperationCost;
 use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::operation_cost::OperationCost;
 use serde_json::Value;
 
 use super::failure::Failure;

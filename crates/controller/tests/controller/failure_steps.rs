@@ -7,7 +7,7 @@ use faultscope_controller::worker::request::Request;
 use faultscope_core::NodeId;
 use faultscope_framework::analysis::program::DEFAULT_SEEDS;
 use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::coding_task::TracedStep;
+use faultscope_framework::lab::failure_trace::TracedStep;
 use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::session::Session;
 use faultscope_sim::StepKind::{self, Crash, Deliver, Lost};

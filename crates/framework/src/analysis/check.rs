@@ -11,11 +11,11 @@ use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::{self, AssumptionViolation, is_excused};
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::coding_task::{OperationCost, schema_for};
 use crate::lab::config_builder::{build_config, nemesis};
 use crate::lab::obligation::waiting_since_us;
 use crate::lab::open_error::OpenError;
-use crate::lab::schema::Settings;
+use crate::lab::operation_cost::OperationCost;
+use crate::lab::schema::{Settings, with_presets};
 use crate::lab::{Lab, Variant, liveness_timeout_us};
 use crate::run::session::Session;
 
@@ -232,7 +232,8 @@ impl Trial {
 
     /// Returns the trial's run spec.
     pub fn spec(&self) -> RunSpec {
-        let changed = schema_for(self.variant, &self.settings).into_iter().filter_map(|setting| {
+        let schema = with_presets(self.variant.settings(), self.variant.selected_presets(&self.settings));
+        let changed = schema.into_iter().filter_map(|setting| {
             let value = self.settings.get(setting.key)?;
             (value != setting.default_value()).then(|| (setting.key.to_owned(), value.to_string()))
         });

@@ -13,9 +13,10 @@ pub use self::plan::CheckPlan;
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial, TrialResult};
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::{PropertyResult, PropertyVerdict};
-use crate::lab::coding_task::OperationCost;
 use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::operation_cost::OperationCost;
 use crate::lab::{Lab, liveness_timeout_us};
+use crate::run::session::Session;
 use crate::strings;
 
 /// The default number of seeds per level.
@@ -96,6 +97,12 @@ impl FaultLevel {
             violation: violation.map(|property| Violation { trial, result, property }),
         }
     }
+}
+
+/// Returns a function from a seed to the trial of the session's program. It runs for at least `until_us` microseconds.
+pub fn trials(session: &Session, until_us: u64) -> impl Fn(u64) -> Trial + use<> {
+    let (lab, variant, settings) = (session.lab(), session.variant(), session.settings().clone());
+    move |seed| Trial { lab, variant, settings: settings.clone(), seed, faults: FaultPlan::None, until_us }
 }
 
 /// The result of one run at one level.

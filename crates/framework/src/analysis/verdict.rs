@@ -120,8 +120,8 @@ impl PropertyResult {
             is_claimed: variant.claims(property.id),
             stall_reason: match is_stalled {
                 true => request_liveness::stall_reason(variant, settings, &state.world),
-                // Only a coding task's monitors track their obligation. Any other text describes the final verdict.
-                false if variant.coding_task().is_some() => property
+                // Only monitors of requests track their obligation. Any other text describes the final verdict.
+                false if variant.info().traits.monitors_requests => property
                     .obligation()
                     .filter(|_| is_pending)
                     .and_then(|it| StallReason::missing(lab, property, it)),

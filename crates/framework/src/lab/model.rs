@@ -85,7 +85,7 @@ pub trait LabModel: Sync {
     }
 
     /// Returns the approximate CPU time of a step, as a multiple of that of a Raft step. At least 1. Searches that
-    /// run while the user waits simulate fewer steps in proportion.
+    /// run while the user waits simulate fewer steps in proportion. From 200, so does each frame of playback.
     fn step_cost(&self, settings: &Settings) -> u32 {
         let _ = settings;
         1

@@ -57,11 +57,11 @@ impl StallReason {
     }
 }
 
-/// Creates the property, or returns `None` if the variant has no client commands. Also returns `None` for a coding
-/// task, because its clients time out and a timeout would count as a reply.
+/// Creates the property, or returns `None` if the variant has no client commands. Also returns `None` if its
+/// clients time out, because a timeout would count as a reply.
 pub fn property(variant: &dyn Variant, settings: &Settings) -> Option<Property> {
     let has_clients = variant.commands().iter().any(|command| command.target.is_client())
-        && variant.coding_task().is_none();
+        && !variant.info().traits.monitors_requests;
     let timeout_us = liveness_timeout_us(variant, settings);
     let deadline = RequestDeadline { timeout_us, deadline_us: u64::MAX };
     has_clients

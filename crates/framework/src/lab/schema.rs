@@ -370,14 +370,6 @@ impl Settings {
         }
     }
 
-    /// Returns the digest of the user's binary, if the servers run one.
-    pub fn binary_digest(&self) -> Option<&'static str> {
-        match self.get(code_setting::KEY)? {
-            SettingValue::Code(value) => code_setting::binary_digest(value),
-            _ => None,
-        }
-    }
-
     fn text_or(&self, key: &str, default: &'static str) -> &'static str {
         match self.get(key) {
             Some(SettingValue::FreeText(text) | SettingValue::Code(text)) => text,

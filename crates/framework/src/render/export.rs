@@ -34,7 +34,9 @@ pub use animation::{
 };
 use faultscope_core::{NodeId, Outcome, collections};
 use faultscope_scene::{Scene, SvgOptions, Theme, svg};
-use faultscope_sim::{Payload, Property, PropertyKind, REVISION, SentMessage, SimState, Step, StepKind};
+use faultscope_sim::{
+    Payload, Property, PropertyKind, REVISION, RunSpec, SentMessage, SimState, Step, StepKind,
+};
 pub use film_strip::film_strip;
 pub use handout::{Answers, lesson_handout};
 pub use mermaid::{MAX_MERMAID_LEN, ending as mermaid_ending, mermaid};
@@ -53,7 +55,7 @@ use crate::lab::units::format_seconds;
 use crate::render::diagram;
 use crate::render::spacetime::{self, TimeWindow};
 use crate::run::predicate::status_name;
-use crate::run::session::{Aliases, Session};
+use crate::run::session::{Session, with_display_ids};
 use crate::run::step_range::StepRange;
 use crate::run::vector_clock::{VectorClock, VectorClocks};
 use crate::strings;
@@ -293,7 +295,7 @@ fn note_value(session: &Session, note: &Payload) -> Value {
     }
     fields.insert(
         "words".into(),
-        session.aliases().apply(&session.variant().describe_note(note, Lang::En)).into(),
+        session.with_display_ids(&session.variant().describe_note(note, Lang::En)).into(),
     );
     Value::Object(fields)
 }
@@ -407,9 +409,8 @@ fn calls(session: &Session, span: StepRange) -> Vec<ClientCall> {
 #[derive(Clone)]
 pub struct RunSummary {
     lab: &'static Lab,
-    aliases: Aliases,
     /// The run spec.
-    pub run: String,
+    pub run: RunSpec,
     /// The number of steps covered.
     pub steps: u64,
     /// The virtual time of the last step, in microseconds.
@@ -473,8 +474,7 @@ pub fn summary(session: &Session, last: u64) -> RunSummary {
     let result = |property: &Property| PropertyResult::new(context, property, &sim_state, end_us, is_over);
     RunSummary {
         lab: session.lab(),
-        aliases: session.aliases(),
-        run: session.spec_without_cursor().to_string(),
+        run: session.spec_without_cursor(),
         steps: last,
         now_us: sim_state.world.now_us(),
         fingerprint: sim_state.world.fingerprint(),
@@ -523,11 +523,16 @@ impl RunSummary {
                 if let Some(evidence) = result.reportable_evidence() {
                     fields.insert(
                         "finding".into(),
-                        self.aliases.apply(&self.lab.describe_evidence(result.id, evidence, Lang::En)).into(),
+                        with_display_ids(
+                            self.lab,
+                            &self.run,
+                            &self.lab.describe_evidence(result.id, evidence, Lang::En),
+                        )
+                        .into(),
                     );
                 }
                 if let Some(reason) = result.reason(Lang::En) {
-                    fields.insert("reason".into(), self.aliases.apply(&reason).into());
+                    fields.insert("reason".into(), with_display_ids(self.lab, &self.run, &reason).into());
                 }
                 Value::Object(fields)
             })
@@ -540,7 +545,7 @@ impl RunSummary {
             impact.insert("longest_gap".to_owned(), json!({"client": client.to_string(), "us": gap_us}));
         }
         json!({
-            "run": self.run,
+            "run": self.run.to_string(),
             "steps": self.steps,
             "now_us": self.now_us,
             "fingerprint": format_fingerprint(self.fingerprint),
@@ -571,7 +576,7 @@ impl RunSummary {
         lines.extend(self.verdicts.iter().map(|result| self.verdict_line(result, lang)));
         lines.extend([
             String::new(),
-            self.format_field(strings::SUMMARY_RUN, self.run.clone(), lang),
+            self.format_field(strings::SUMMARY_RUN, self.run.to_string(), lang),
             self.format_field(
                 strings::SUMMARY_STEPS,
                 fill!(
@@ -649,7 +654,8 @@ impl RunSummary {
             .reportable_evidence()
             .map(|evidence| self.lab.describe_evidence(result.id, evidence, lang));
         if let Some(detail) = found.or_else(|| result.reason(lang)) {
-            line.push_str(&fill!(strings::SUMMARY_REASON, lang, reason = self.aliases.apply(&detail)));
+            let reason = with_display_ids(self.lab, &self.run, &detail);
+            line.push_str(&fill!(strings::SUMMARY_REASON, lang, reason));
         }
         if !result.is_claimed {
             line.push_str(strings::SUMMARY_NOT_CLAIMED.get(lang));

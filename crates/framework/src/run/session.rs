@@ -3,18 +3,16 @@
 //! A session holds a run and a cursor, which is a step and a virtual time at or after that step. Views show
 //! the state at the cursor, whereas verdicts cover everything simulated so far.
 
-mod aliases;
 mod alignment;
 mod branch_state;
 mod branches;
 mod node_names;
+mod node_roles;
 mod random_faults;
 mod run_until;
-mod services;
 
 use std::sync::Arc;
 
-pub use aliases::Aliases;
 use branch_state::BranchState;
 pub use branch_state::CursorPosition;
 use branches::BranchTree;
@@ -26,13 +24,12 @@ use faultscope_sim::{
     MAX_PANELS, NodePosition, Property, Run, RunSpec, RunStats, SimState, Step, StepKind, World, is_panel_id,
 };
 pub(crate) use node_names::push_name;
-pub use node_names::{NodeName, node_name};
+pub use node_names::{NodeName, node_name, with_display_ids};
+pub use node_roles::NodeRoles;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, PredicateError, StopAt};
 use serde_json::Value;
-pub use services::Services;
 
-use crate::lab::coding_task::maelstrom_test;
 use crate::lab::config_builder::{
     build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
     validate_actions,
@@ -41,7 +38,7 @@ use crate::lab::i18n::{self, Lang, LocalizedText};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::{Setting, Settings, with_presets};
 use crate::lab::units::format_seconds;
-use crate::lab::{Lab, Variant};
+use crate::lab::{Lab, SLOW_STEP_COST, Variant, VariantTraits};
 use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
 use crate::run::{lesson_link, link};
@@ -58,8 +55,8 @@ const MAX_LOOKAHEAD_STEPS: u64 = 200_000;
 /// second for them.
 const FIRST_CHUNK_STEPS: u64 = 20_000;
 
-/// Roughly how many steps of a built-in protocol take as long as one step of a user's binary.
-const BINARY_STEP_COST: u64 = 100;
+/// The factor by which a run with slow steps may exceed a budget of time, so that its playback still advances.
+const SLOW_STEP_ALLOWANCE: u64 = 4;
 
 /// A run with its cursor, branches and undo history.
 ///
@@ -198,15 +195,13 @@ impl Session {
     /// Returns [`OpenError`] if the spec is invalid for `lab`.
     pub fn at_start(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         let session = Self::create(lab, spec)?;
-        match session.variant.coding_task().zip(session.settings.binary_digest()) {
-            Some((task, digest)) if !(task.has_binary)(digest) => {
-                Err(OpenError::MissingBinary(digest.to_owned()))
-            }
-            _ => Ok(session),
+        match session.variant.missing_file(&session.settings) {
+            Some(digest) => Err(OpenError::MissingBinary(digest.to_owned())),
+            None => Ok(session),
         }
     }
 
-    /// Like [`Session::at_start`], but accepts a binary that is not loaded. No step may then be simulated.
+    /// Like [`Session::at_start`], but does not need the [run's file](Settings::needs_file). No step may then be simulated.
     fn create(lab: &'static Lab, spec: &RunSpec) -> Result<Self, OpenError> {
         if spec.lab != lab.id {
             return Err(OpenError::UnknownLab(spec.lab.clone(), vec![lab.id]));
@@ -220,8 +215,8 @@ impl Session {
             spec.settings.iter().cloned().partition(|(key, _)| !is_inapplicable_setting(lab, &schema, key));
         let pairs = || applicable.iter().map(|(key, value)| (&**key, &**value));
         let mut settings = parse_settings(&schema, pairs())?;
-        if let Some(test) = maelstrom_test(variant, &settings) {
-            schema = with_presets(schema, test.presets);
+        if let presets @ [_, ..] = variant.selected_presets(&settings) {
+            schema = with_presets(schema, presets);
             settings = parse_settings(&schema, pairs())?;
         }
         let config = build_config(variant, &settings, spec.seed, spec.manual);
@@ -264,9 +259,13 @@ impl Session {
         })
     }
 
-    /// Returns the number of new steps that take about as long as `steps` steps of a built-in protocol.
+    /// Returns the number of new steps to simulate in place of `steps`. Slow steps reduce it by their
+    /// [cost](Variant::step_cost).
     pub fn step_budget(&self, steps: u64) -> u64 {
-        if self.settings.binary_digest().is_some() { steps.div_ceil(BINARY_STEP_COST) } else { steps }
+        match self.variant.step_cost(&self.settings) {
+            cost @ SLOW_STEP_COST.. => (steps * SLOW_STEP_ALLOWANCE).div_ceil(cost.into()),
+            _ => steps,
+        }
     }
 
     /// Returns whether more steps must be simulated before the cursor reaches the link's position.
@@ -383,6 +382,11 @@ impl Session {
     /// Returns the variant being run.
     pub fn variant(&self) -> &'static dyn Variant {
         self.variant
+    }
+
+    /// Returns how the variant differs from an ordinary one.
+    pub fn traits(&self) -> VariantTraits {
+        self.variant.info().traits
     }
 
     /// Returns the schema of the variant's settings.
@@ -686,9 +690,9 @@ impl Session {
         self.with_node_names(&self.describe_step_with_ids(step, lang), lang)
     }
 
-    /// Describes a command or reply for use in quotation marks, within which aliases are not applied later.
+    /// Describes a command or reply for use in quotation marks, within which ids are not replaced later.
     pub(crate) fn quotable_command(&self, body: &faultscope_sim::Payload, lang: Lang) -> String {
-        self.aliases().apply(&self.variant.describe_command(body, lang))
+        self.with_display_ids(&self.variant.describe_command(body, lang))
     }
 
     pub(crate) fn describe_step_with_ids(&self, step: &Step, lang: Lang) -> String {

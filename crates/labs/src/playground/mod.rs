@@ -19,7 +19,7 @@ mod view;
 
 use faultscope_framework::lab::coding_task::CodingTask;
 use faultscope_framework::lab::schema::CommandSchema;
-use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::lab::{Lab, Variant, VariantInfo, VariantTraits};
 use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
@@ -39,6 +39,14 @@ pub static LAB: Lab = Lab {
     preview_spec: "playground:broadcast;r1;s1;code=solution;t60",
     opening: "playground:echo;r1;s1",
     ..strings::LAB
+};
+
+const TRAITS: VariantTraits = VariantTraits {
+    has_editor: true,
+    is_untested: true,
+    restores_by_replay: true,
+    has_display_ids: true,
+    monitors_requests: true,
 };
 
 /// Defines a challenge's variant. Its programs are `programs/ID.starter.js` and `programs/ID.solution.js`.
@@ -64,7 +72,11 @@ macro_rules! challenge {
             maelstrom: gossip_glomers::maelstrom_test(Challenge::$challenge),
             efficiency: gossip_glomers::efficiency_test(Challenge::$challenge),
         };
-        &variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*]).row(ChallengeModel {
+        const INFO: VariantInfo = VariantInfo {
+            traits: TRAITS,
+            ..variant::$strings.correct(ASSUMPTIONS, &[property::NO_ERRORS, property::VALID_REPLIES, $(property::$claim),*])
+        };
+        &INFO.row(ChallengeModel {
                 challenge: Challenge::$challenge,
                 task: &TASK,
                 commands: COMMANDS,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
 use faultscope_controller::program::failure::Failure;
-use faultscope_framework::lab::coding_task::TracedStep;
+use faultscope_framework::lab::failure_trace::TracedStep;
 use faultscope_framework::run::session::Session;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;

@@ -4,11 +4,9 @@ use faultscope_core::NodeId;
 use faultscope_sim::{Action, RunSpec, ScheduledAction, Step, StepKind};
 
 use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, apply_changes};
-use crate::analysis::program::FailureReport;
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::{PropertyVerdict, evaluate_property};
 use crate::lab::Correctness;
-use crate::lab::coding_task::TracedStep;
 use crate::lab::i18n::Lang;
 use crate::lab::schema::{SettingValue, Unit};
 use crate::lab::units::{format_millis, format_scaled};
@@ -24,13 +22,6 @@ impl CauseSearch {
                 property.and_then(|it| evaluate_property(&self.session, it).reason(lang)).unwrap_or_default()
             }
         }
-    }
-
-    /// Returns the steps that led to the failure of a user's program, with its aliases applied. Other runs have none.
-    pub fn traced_steps(&self, lang: Lang) -> Vec<TracedStep> {
-        let property = self.session.properties().iter().find(|property| property.id == self.id);
-        let report = property.and_then(|property| FailureReport::of_violation(&self.session, property, lang));
-        report.map(|report| report.steps).unwrap_or_default()
     }
 
     /// Describes how the explanation was verified and whether the search was complete.
@@ -51,7 +42,7 @@ impl CauseSearch {
         apply_changes(self.session.lab(), &self.spec, &changes)
     }
 
-    /// Describes a cause in one sentence. The caller replaces its ids by names or aliases.
+    /// Describes a cause in one sentence. The caller replaces its ids by names or display ids.
     pub fn describe_cause(&self, cause: &Cause, lang: Lang) -> String {
         let description: Vec<String> =
             cause.factors.iter().map(|factor| self.describe_factor(factor, lang)).collect();

@@ -5,11 +5,12 @@ use serde_json::{Value, json};
 
 use crate::analysis::check::{FaultPlan, RunningTrial, Trial};
 use crate::analysis::verdict::PropertyResult;
-use crate::lab::coding_task::{EfficiencyGoal, EfficiencyTest, OperationCost};
+use crate::lab::coding_task::{EfficiencyGoal, EfficiencyTest};
 use crate::lab::i18n::{Lang, fill};
+use crate::lab::operation_cost::OperationCost;
 use crate::lab::schema::{Settings, with_presets};
 use crate::lab::{Lab, code_setting};
-use crate::run::session::{Aliases, Session};
+use crate::run::session::{Session, with_display_ids};
 use crate::strings;
 
 /// A measurement in progress.
@@ -92,7 +93,7 @@ impl EfficiencyReport {
         let failure = self.failure.as_ref()?;
         let evidence =
             failure.reportable_evidence().map(|it| self.lab.describe_evidence(failure.id, it, lang));
-        Some(Aliases::of_run(self.lab, &self.run).apply(&evidence.or_else(|| failure.reason(lang))?))
+        Some(with_display_ids(self.lab, &self.run, &evidence.or_else(|| failure.reason(lang))?))
     }
 
     /// Returns a line each for the conditions, the result and every goal.

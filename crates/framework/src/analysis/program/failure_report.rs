@@ -3,13 +3,14 @@
 use faultscope_sim::Property;
 use serde_json::Value;
 
-use crate::analysis::program::describe_failure;
+use super::describe_failure;
+use crate::analysis::explain::CauseSearch;
 use crate::analysis::shrink::ShrunkRun;
 use crate::analysis::verdict::evaluate_property;
 use crate::lab::Lab;
-use crate::lab::coding_task::{FailureTrace, TracedStep};
+use crate::lab::failure_trace::{FailureTrace, TracedStep};
 use crate::lab::i18n::Lang;
-use crate::run::session::{Aliases, Session};
+use crate::run::session::Session;
 
 /// The description of a shrunk failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,24 +24,23 @@ pub struct FailureReport {
 impl FailureReport {
     /// Replays a run that violates the property `id`. There are no steps unless its variant is a coding task.
     pub fn new(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Self {
-        let trace = trace(lab, id, shrunk, lang).unwrap_or_default();
-        Self::from_trace(
-            describe_failure(lab, id, shrunk, lang),
-            trace,
-            &Aliases::of_run(lab, &shrunk.run),
-            lang,
-        )
+        let message = describe_failure(lab, id, shrunk, lang);
+        let Ok(mut session) = Session::at_start(lab, &shrunk.run) else {
+            return Self { message, steps: Vec::new() };
+        };
+        let trace = shrunk.run.cursor.and_then(|last| trace(&mut session, id, last, lang));
+        Self::from_trace(message, trace.unwrap_or_default(), &session, lang)
     }
 
-    fn from_trace(mut message: String, trace: FailureTrace, aliases: &Aliases, lang: Lang) -> Self {
+    fn from_trace(mut message: String, trace: FailureTrace, session: &Session, lang: Lang) -> Self {
         let FailureTrace { detail, mut steps } = trace;
         if let Some(detail) = detail {
             message = message + if lang == Lang::En { "; " } else { "；" } + &detail;
         }
         for step in &mut steps {
-            step.text = aliases.apply(&step.text);
+            step.text = session.with_display_ids(&step.text);
         }
-        Self { message: aliases.apply(&message), steps }
+        Self { message: session.with_display_ids(&message), steps }
     }
 
     /// Describes the failure of a session's program: a violated invariant, or a liveness property that is unmet at the
@@ -56,7 +56,7 @@ impl FailureReport {
         Some(Self::from_trace(
             message,
             (task.trace_failure)(session.run(), property, step, lang),
-            &session.aliases(),
+            session,
             lang,
         ))
     }
@@ -67,8 +67,18 @@ impl FailureReport {
     }
 }
 
-fn trace(lab: &'static Lab, id: &str, shrunk: &ShrunkRun, lang: Lang) -> Option<FailureTrace> {
-    let (mut session, last) = (Session::at_start(lab, &shrunk.run).ok()?, shrunk.run.cursor?);
+impl CauseSearch {
+    /// Returns the steps that led to the failure, with display ids, or `None` if the variant cannot trace failures.
+    pub fn traced_steps(&self, lang: Lang) -> Option<Vec<TracedStep>> {
+        let session = self.session();
+        session.variant().coding_task()?;
+        let property = session.properties().iter().find(|property| property.id == self.property());
+        let report = property.and_then(|property| FailureReport::of_violation(session, property, lang));
+        Some(report.map(|report| report.steps).unwrap_or_default())
+    }
+}
+
+fn trace(session: &mut Session, id: &str, last: u64, lang: Lang) -> Option<FailureTrace> {
     session.play_ahead(u64::MAX, last.saturating_sub(session.len()));
     let state = session.run().state_after(last);
     let property = state.properties.iter().find(|property| property.id == id)?;

@@ -6,7 +6,7 @@
 mod anomalies;
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
+use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
 use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
 use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_framework::lab::coding_task::OperationCost;
+use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_sim::{History, StepKind};
 
 use crate::playground::protocol::go_log::without_timestamp;

@@ -4,7 +4,7 @@ use faultscope_core::collections::sort_by_key;
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
 
 use super::super::{
-    INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, OpenError, Services, Session, validate_actions,
+    INITIAL_DURATION_US, MAX_LOOKAHEAD_STEPS, NodeRoles, OpenError, Session, validate_actions,
 };
 use super::{Branch, BranchId, BranchVersion, Edit, MAX_BRANCHES};
 
@@ -76,14 +76,14 @@ impl Session {
     }
 
     /// Restores saved branches, possibly under a different variant, settings or seed. Returns the actions
-    /// that were dropped, because they are invalid or name a node whose [role has changed](Services::changed_node).
+    /// that were dropped, because they are invalid or name a node whose [role has changed](NodeRoles::changed_node).
     pub fn restore_branches(&mut self, saved: Vec<SavedBranch>) -> Vec<String> {
-        let (services, mut dropped) = (self.services(), Vec::new());
+        let (roles, mut dropped) = (NodeRoles::new(self), Vec::new());
         for SavedBranch { name, run } in saved.into_iter().take(MAX_BRANCHES - 1) {
             let mut actions: Vec<ScheduledAction> = Vec::new();
-            let saved_services = Services::of_run(self.lab, &run);
+            let saved_roles = NodeRoles::of_run(self.lab, &run);
             for scheduled in run.actions {
-                let has_changed = services.changed_node(&saved_services, &scheduled.action).is_some();
+                let has_changed = saved_roles.changed_node(&roles, &scheduled.action).is_some();
                 actions.push(scheduled);
                 if has_changed || validate_actions(self.run().config(), &actions).is_err() {
                     dropped.extend(actions.pop().map(|scheduled| scheduled.action.to_string()));
