@@ -189,7 +189,7 @@ impl Component for CodePanel {
                 self.reveals_report = true;
                 // A failure beyond the challenge opens only on request, or a pass would look like a failure.
                 if let Some(failure) = check.failure().filter(|_| !check.has_passed_challenge()) {
-                    on_intent.emit(Intent::ShowRun(failure.run.to_string()));
+                    on_intent.emit(Intent::ShowRunAt(failure.run.to_string(), None));
                 } else if !contents.is_running {
                     // Replace the failure of the previous program with a run of this one, under the same faults.
                     run(self.code_of(&contents));

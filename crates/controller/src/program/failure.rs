@@ -59,7 +59,7 @@ impl Failure {
     /// Returns the intent that shows a step. Unless the failing run [is shown](Self::is_shown), it is reopened,
     /// because the step's number means nothing in another run.
     pub fn show_step(&self, step: u64, is_shown: bool) -> Intent {
-        if is_shown { Intent::SeekStep(step) } else { Intent::ShowRunAt(self.run.to_string(), step) }
+        if is_shown { Intent::SeekStep(step) } else { Intent::ShowRunAt(self.run.to_string(), Some(step)) }
     }
 
     /// Returns the id of the violated property, if it checks a history.
