@@ -9,6 +9,7 @@ mod imports;
 mod labs;
 mod module_docs;
 mod module_graph;
+mod playground;
 mod protocol_names;
 mod purity;
 mod tokens;
@@ -61,6 +62,7 @@ fn stale_paths(tree: &SourceTree) -> Vec<Finding> {
         crate_deps::configured_paths(),
         labs::configured_paths(),
         module_graph::configured_paths(),
+        playground::configured_paths(),
         protocol_names::configured_paths(),
         purity::configured_paths(),
     ];
@@ -83,6 +85,7 @@ fn check_all(tree: &SourceTree) -> Vec<Finding> {
         module_docs::check,
         purity::check,
         module_graph::check,
+        playground::check,
         translations::check,
         unit_tests::check,
         vocabulary::check,
