@@ -222,12 +222,14 @@ impl Trial {
     fn generate_mixed_faults(&self, seed: u64) -> Vec<ScheduledAction> {
         let config = build_config(self.variant, &self.settings, self.seed, false);
         let nemesis = nemesis(self.variant, &self.settings, &config, seed, self.until_us);
-        match STRATEGIES[(seed % STRATEGIES.len() as u64) as usize] {
-            Some(strategy) => {
-                targeted_faults::generate(strategy, (self.variant, &self.settings), &config, &nemesis)
-            }
-            None => nemesis.actions(&config),
-        }
+        let strategy = STRATEGIES[(seed % STRATEGIES.len() as u64) as usize];
+        targeted_faults::generate(
+            strategy,
+            (self.variant, &self.settings),
+            &config,
+            &nemesis,
+            MAX_TRIAL_STEPS,
+        )
     }
 
     /// Returns the trial's run spec.

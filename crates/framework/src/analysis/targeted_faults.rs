@@ -10,12 +10,13 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
 use faultscope_sim::{
-    Action, ActionTime, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
+    Action, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
 };
 
 use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::satisfies_command_constraints;
 use crate::analysis::random_stream::RandomStream;
+use crate::lab::config_builder::at;
 use crate::lab::schema::Settings;
 use crate::lab::{LabFault, Variant};
 
@@ -105,24 +106,16 @@ struct FaultInjector<'a> {
 }
 
 /// Generates faults and their repairs, sorted by time. They respect the seed, kinds, window, `max_down` and
-/// `max_faults` of `nemesis`, and every repair is within the window.
+/// `max_faults` of `nemesis`, and every repair is within the window. Without a `strategy`, the nemesis draws
+/// them. Otherwise at most `max_steps` steps are simulated.
 pub(super) fn generate(
-    strategy: FaultTiming,
-    context: (&dyn Variant, &Settings),
-    config: &SimConfig,
-    nemesis: &Nemesis,
-) -> Vec<ScheduledAction> {
-    generate_within(strategy, context, config, nemesis, MAX_TRIAL_STEPS)
-}
-
-/// Like [`generate`], but simulates at most `max_steps` steps.
-pub(super) fn generate_within(
-    strategy: FaultTiming,
+    strategy: Option<FaultTiming>,
     (variant, settings): (&dyn Variant, &Settings),
     config: &SimConfig,
     nemesis: &Nemesis,
     max_steps: u64,
 ) -> Vec<ScheduledAction> {
+    let Some(strategy) = strategy else { return nemesis.actions(config) };
     let mut injector = FaultInjector {
         variant,
         settings,
@@ -371,9 +364,7 @@ impl FaultInjector<'_> {
     fn schedule(&mut self, at_us: u64, immediate: Vec<Action>) {
         let repairs = self.outstanding.iter().map(|fault| (fault.end_us, fault.repair.clone()));
         let timed = immediate.into_iter().map(|action| (at_us, action)).chain(repairs);
-        let schedule =
-            |(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action };
-        self.run.schedule_actions(timed.map(schedule).collect());
+        self.run.schedule_actions(timed.map(|(at_us, action)| at(at_us, action)).collect());
     }
 
     /// Returns a fault and its repair, given that the first `excess` outstanding faults are repaired before it.

@@ -11,7 +11,7 @@ mod traffic;
 use std::ops::Range;
 
 use faultscope_core::NodeId;
-use faultscope_sim::{Action, ActionTime, LinkSelector, Nemesis, ScheduledAction, Step};
+use faultscope_sim::{Action, LinkSelector, Nemesis, Step};
 
 use self::traffic::Traffic;
 use crate::analysis::check::{RunningTrial, Trial};
@@ -19,7 +19,7 @@ use crate::analysis::program::{CheckPlan, FaultLevel};
 use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::lab::coding_task::Probe;
-use crate::lab::config_builder::nemesis;
+use crate::lab::config_builder::{at, nemesis};
 use crate::lab::liveness_timeout_us;
 
 /// The length of lasting message loss, in microseconds. It exceeds any reasonable timeout and a few retries.
@@ -96,10 +96,13 @@ impl Adversary<'_> {
             window_us: self.now_us + 1..self.now_us + 2 + window_us,
             ..nemesis(*variant, settings, config, *seed, *until_us)
         };
-        let actions = match timing {
-            Some(timing) => targeted_faults::generate(timing, (*variant, settings), config, &nemesis),
-            None => nemesis.actions(config),
-        };
+        let actions = targeted_faults::generate(
+            timing,
+            (*variant, settings),
+            config,
+            &nemesis,
+            self.execution.max_steps,
+        );
         self.execution.schedule(actions);
     }
 
@@ -221,8 +224,7 @@ impl Adversary<'_> {
     /// Applies an action in the next microsecond, unless the program has already failed.
     fn act(&mut self, action: Action) {
         if !self.execution.has_violation() {
-            let time = ActionTime { at_us: self.now_us + 1, after_steps: 0 };
-            self.execution.schedule(vec![ScheduledAction { time, action }]);
+            self.execution.schedule(vec![at(self.now_us + 1, action)]);
             self.wait(1);
         }
     }

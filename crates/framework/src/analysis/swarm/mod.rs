@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use faultscope_core::NodeId;
 use faultscope_sim::{
-    Action, ActionTime, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig,
-    StepKind, hash_parts, sort_by_time,
+    Action, ActiveFault, FaultKind, LinkSelector, Nemesis, Run, ScheduledAction, SimConfig, StepKind,
+    hash_parts, sort_by_time,
 };
 
 use self::settings::MAX_COUNT;
@@ -24,7 +24,7 @@ use crate::analysis::random_stream::RandomStream;
 use crate::analysis::targeted_faults::{self, FaultTiming};
 use crate::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use crate::lab::MIN_SETTLE_TIME_US;
-use crate::lab::config_builder::{build_config, nemesis, validate_actions};
+use crate::lab::config_builder::{at, build_config, nemesis, validate_actions};
 use crate::lab::open_error::OpenError;
 use crate::lab::request_liveness::ANSWERED;
 use crate::lab::schema::{ArgumentKind, CommandSchema, CommandTarget, SettingValue, engine};
@@ -121,11 +121,11 @@ impl Trial {
                 let (gap_us, duration_us) = (1..max_gap_us, 1..BURST_OVERLAP * max_gap_us);
                 Nemesis { gap_us, duration_us, max_faults: u32::MAX, ..nemesis }.actions(&config)
             }
-            Some(strategy) => {
+            strategy @ Some(_) => {
                 let window_us = draws.in_range(start_us..end_us / 2)..end_us;
                 let nemesis = Nemesis { window_us, ..nemesis };
                 let context = (self.variant, &settings);
-                targeted_faults::generate_within(strategy, context, &config, &nemesis, self.max_swarm_steps())
+                targeted_faults::generate(strategy, context, &config, &nemesis, self.max_swarm_steps())
             }
             None => nemesis.actions(&config),
         };
@@ -142,8 +142,7 @@ impl Trial {
             let preferred = earlier.and_then(|earlier| earlier.action.node());
             let command = draws.choose(self.variant.commands());
             let action = command.and_then(|command| draw_command(draws, &command, &config, preferred));
-            let scheduled =
-                action.map(|action| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action });
+            let scheduled = action.map(|action| at(at_us, action));
             if validate_actions(&config, scheduled.as_slice()).is_ok() {
                 actions.extend(scheduled);
             }
@@ -213,10 +212,8 @@ impl Trial {
     /// Replaces the setting `loss_ppm` with actions that apply the same loss rate until the trial's end or its
     /// last action, whichever is later.
     fn with_temporary_loss(mut self) -> Self {
-        let loss = |at_us, probability_ppm| ScheduledAction {
-            time: ActionTime { at_us, after_steps: 0 },
-            action: Action::Loss { links: LinkSelector::All, probability_ppm },
-        };
+        let loss =
+            |at_us, probability_ppm| at(at_us, Action::Loss { links: LinkSelector::All, probability_ppm });
         let mut actions = self.actions();
         let end_us = actions.last().map_or(0, |scheduled| scheduled.time.at_us + 1).max(self.until_us);
         actions.insert(0, loss(0, self.settings.read(engine::LOSS_PPM)));
@@ -267,9 +264,7 @@ fn draw_early_crash(draws: &mut RandomStream, config: &SimConfig, nemesis: &Neme
     };
     let restart_us = crash_us + draws.log_uniform(EARLY_DOWNTIME_US);
     let actions = [(crash_us, Action::Crash { node, keep: 0 }), (restart_us, Action::Restart(node))];
-    actions
-        .map(|(at_us, action)| ScheduledAction { time: ActionTime { at_us, after_steps: 0 }, action })
-        .into()
+    actions.map(|(at_us, action)| at(at_us, action)).into()
 }
 
 /// Draws a command with valid arguments for a node that accepts it, which is `preferred` if possible.
