@@ -13,7 +13,6 @@ use faultscope_sim::{
     Action, FaultKind, MessageId, Nemesis, Payload, Run, ScheduledAction, SimConfig, Status, Step,
 };
 
-use crate::analysis::MAX_TRIAL_STEPS;
 use crate::analysis::assumptions::satisfies_command_constraints;
 use crate::analysis::random_stream::RandomStream;
 use crate::lab::config_builder::at;
