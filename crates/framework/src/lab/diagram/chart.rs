@@ -3,6 +3,7 @@
 use faultscope_scene::{ColorToken, Identity, Point, Rect, Style};
 
 use super::{Tint, WidgetPainter, font};
+use crate::lab::units::round_up;
 use crate::lab::units::format_thousands;
 
 /// A window of virtual time, laid out from left to right.
