@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_labs::byzantine::LAB;
 use faultscope_protocol::byzantine::pbft::{
     Certificate, Message, Note, PbftNode, Proposal, Reply, Request, Service,
@@ -111,10 +110,7 @@ fn audit(spec: &str, until_us: u64) -> Oracle {
 }
 
 fn audit_random(values: &[(&str, &str)], seed: u64) -> Oracle {
-    let variant = LAB.variant("pbft").expect("the variant should exist");
-    let mut trial = random_trial(&LAB, variant, seed, 6_000_000);
-    trial.settings =
-        parse_settings(&variant.settings(), values.iter().copied()).expect("the settings should parse");
+    let trial = random_trial(&LAB, "pbft", values, seed, 6_000_000);
     audit(&trial.spec().to_string(), trial.until_us)
 }
 

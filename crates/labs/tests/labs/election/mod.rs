@@ -5,20 +5,13 @@ mod experiments;
 
 use std::collections::BTreeMap;
 
-use faultscope_framework::run::session::Session;
 use faultscope_labs::election::LAB;
 use faultscope_protocol::election;
 use faultscope_protocol::election::{Election, LeaderView};
 use faultscope_sim::{Node, Payload, Property, World};
 
 use super::coordination::committed_by_disks;
-use crate::testing::{counterexample, observe, violated_invariants};
-
-fn play(spec: &str, until_us: u64) -> Session {
-    let mut session = faultscope_labs::open(spec).unwrap_or_else(|error| panic!("{spec}: {error:?}"));
-    session.play_ahead(until_us, 200_000);
-    session
-}
+use crate::testing::{counterexample, observe, play, session_at, violated_invariants};
 
 /// Returns what a running participant believes about the leader.
 fn leader_view(node: &Node) -> Option<LeaderView> {
@@ -180,7 +173,7 @@ fn every_leader_owned_lowest_durable_znode() {
 fn restarted_candidate_waits_behind_its_old_znode() {
     let spec = "election:znode;r1;s1;participants=1;@1000000crash.n1;@1050000restart.n1";
     let leads_at = |at_us| {
-        let session = crate::testing::session_at(spec, at_us);
+        let session = session_at(spec, at_us);
         let candidate = session.world().servers().next().expect("the run should have a candidate");
         session.variant().state(candidate)["role"] == "leader"
     };

@@ -3,15 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
-use faultscope_framework::lab::config_builder::parse_settings;
 use faultscope_labs::isolation::LAB;
 use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS, Row};
 use faultscope_sim::{SimState, Step, TypedWorld};
 
 use crate::testing::{
-    assert_only_flawed_variants_fail, assert_shows, counterexample, observe, oracle_seeds, session_at,
-    violations_of,
+    assert_only_flawed_variants_fail, assert_shows, counterexample, observe, oracle_seeds, random_trial,
+    session_at, violations_of,
 };
 
 /// The whole history of a run, without garbage collection.
@@ -180,7 +178,6 @@ fn diagram_shows_the_columns_at_the_commit_point() {
 
 #[test]
 fn monitors_agree_with_the_whole_history_under_random_faults() {
-    let variant = LAB.variant("percolator").expect("the variant should exist");
     let mut violated = BTreeSet::new();
     for rule in [
         None,
@@ -193,15 +190,7 @@ fn monitors_agree_with_the_whole_history_under_random_faults() {
             let timeout = ("lock_timeout_us", if seed % 2 == 0 { "1000" } else { "80000" });
             let values =
                 [timeout, ("latency_us", "1000-20000")].into_iter().chain(rule.map(|id| ("without", id)));
-            let settings = parse_settings(&variant.settings(), values).expect("the settings should parse");
-            let trial = Trial {
-                lab: &LAB,
-                variant,
-                settings,
-                seed,
-                faults: FaultPlan::Random(seed),
-                until_us: 15_000_000,
-            };
+            let trial = random_trial(&LAB, "percolator", &Vec::from_iter(values), seed, 15_000_000);
             let spec = trial.spec().to_string();
             let record = Record::of(&spec, trial.until_us);
             assert!(record.snapshots.len() > 10, "{spec}");
@@ -215,11 +204,7 @@ fn monitors_agree_with_the_whole_history_under_random_faults() {
 
 #[test]
 fn termination_is_decided_on_a_slow_network() {
-    let variant = LAB.variant("percolator").expect("the variant should exist");
-    let settings = parse_settings(&variant.settings(), []).expect("the settings should parse");
-    let seed = 1675;
-    let trial =
-        Trial { lab: &LAB, variant, settings, seed, faults: FaultPlan::Random(seed), until_us: 20_000_000 };
+    let trial = random_trial(&LAB, "percolator", &[], 1675, 20_000_000);
     let result = trial.swarm(&[]).evaluate_swarm().expect("the trial should be valid");
     assert!(result.trial.settings.round_trip_us() > 100_000);
     assert!(result.required().all(|result| !result.verdict.is_undecided() && !result.is_violated()));
