@@ -116,7 +116,8 @@ mod tests {
             ("use b::B;", "use super::*; fn f(_: B) {}"),
             ("", "use super::*; fn f() { b::g() }"),
         ] {
-            assert_eq!(check_pair(root, a).len(), 2, "{root} {a}");
+            let found = check_pair(root, a);
+            assert!(found.iter().any(|it| it.ends_with("import cycle a -> b -> a")), "{root} {a}: {found:?}");
         }
     }
 
