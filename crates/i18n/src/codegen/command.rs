@@ -58,7 +58,7 @@ pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, Codeg
     Ok(format!(
         "pub(crate) mod argument {{\n#[allow(unused_imports)] use super::*;\n{arguments}}}\n\
          pub(crate) mod command_name {{\n{names}}}\n\
-         pub(crate) mod command {{\n#[allow(unused_imports)] use super::*;\n{schemas}\
+         #[allow(unused_qualifications)] pub(crate) mod command {{\n#[allow(unused_imports)] use super::*;\n{schemas}\
          #[allow(dead_code)] pub(crate) const ALL: &[{SCHEMA}::CommandSchema] = &[\n{listed}];\n\
          pub(crate) enum Parsed {{\n{variants}}}\n\
          pub(crate) fn parse(commands: &[{SCHEMA}::CommandSchema], words: &[&str]) \
