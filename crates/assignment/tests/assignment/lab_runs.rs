@@ -53,11 +53,10 @@ impl Tab {
 
 #[test]
 fn exercises_can_be_solved_and_reviewed_under_a_students_seed() {
-    let count = faultscope_testing::by_tier(1, usize::MAX);
     let mut failures = Vec::new();
     for lab in faultscope_labs::all_labs() {
         let items = assignable_items(lab, &|_, source| Some(source.text.to_owned()));
-        for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise).take(count) {
+        for (item, _) in items.iter().filter(|(item, _)| item.kind == ItemKind::Exercise) {
             let mut card = start(&tasks(&item.to_string()), "Ada");
             let mut tab = Tab::open(&card);
             assert!(!tab.report(&mut card), "{item}");
