@@ -2,7 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::fill;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_protocol::commit::{
     self as protocol, Command, Decision, DecisionReason, Message, NoVoteReason, Note, Params, Reply, State,

@@ -8,7 +8,7 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::lock::{Lock, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom};
 use strings::experiment;
 
 use super::{Node, Step, TTL, World, ZNODE};

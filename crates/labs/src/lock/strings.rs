@@ -1,6 +1,6 @@
 //! Localised strings generated from `lock.i18n`.
 
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::fill;
 use faultscope_protocol::coordination::Params as ServiceParams;
 use faultscope_protocol::lock::{
     self as protocol, Command, Fsync, Message, Note, Params, Phase, Reply, StoreCommand,

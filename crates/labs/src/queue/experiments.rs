@@ -11,7 +11,7 @@ use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Setting, Settings};
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

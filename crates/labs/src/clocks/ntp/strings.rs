@@ -1,6 +1,6 @@
 //! Localised strings generated from `ntp.i18n`.
 
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::fill;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
 

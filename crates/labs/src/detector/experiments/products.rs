@@ -12,12 +12,10 @@ use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
 };
 use faultscope_protocol::detector::{Member, Note};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::{Action, KeyedRandom, ScheduledAction, Step, TypedStep};
 
 use super::strings::{self, experiment, setting};
-use super::{
-    SECOND_US, WARM_UP_US, crash_all, new_series, random_fault_time_us, time_until, with_base_settings,
-};
+use super::{SECOND_US, WARM_UP_US, crash_all, random_fault_time_us, time_until, with_base_settings};
 use crate::detector::SWIM;
 use crate::detector::monitor::SCRAPE;
 use crate::detector::monitor::strings::setting as monitor_setting;

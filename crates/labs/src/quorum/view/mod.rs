@@ -11,7 +11,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::appearance::NodeAppearance;
 use faultscope_framework::lab::control::Control;
 use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};

@@ -9,7 +9,7 @@ use faultscope_framework::lab::experiment::{
 };
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction, StepKind};
+use faultscope_sim::{Action, KeyedRandom, Run, StepKind};
 
 use super::strings::{self, experiment};
 use crate::raft::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};

@@ -10,7 +10,7 @@ use faultscope_framework::lab::experiment::{
 use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{Preset, Settings};
 use faultscope_protocol::replication::{Note, Reply, Write};
-use faultscope_sim::{Action, ActionTime, KeyedRandom, Run, ScheduledAction};
+use faultscope_sim::{Action, KeyedRandom, Run};
 
 use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};

@@ -128,7 +128,8 @@ fn draw_headline(cluster: &Cluster<'_>, diagram: &mut Diagram<'_>, rect: Rect) {
 /// Returns the remarks below the headline, most important first, for lines that are `width` pixels wide.
 fn remarks(cluster: &Cluster<'_>, diagram: &Diagram<'_>, width: f64) -> Vec<(String, ColorToken)> {
     let mut remarks = Vec::new();
-    let counted = |text, count: u64| fill!(text, diagram.lang(), count = format_thousands(count));
+    let counted =
+        |text: LocalizedText, count: u64| fill!(text, diagram.lang(), count = format_thousands(count));
     let fitting = |full, short, count| {
         Some(counted(full, count))
             .filter(|text| font::BODY.width_of(text) <= width)

@@ -36,7 +36,7 @@ impl LabView for TwoGeneralsModel {
         NodeAppearance { remark: remark.to_owned(), ..NodeAppearance::default() }
     }
 
-    fn draw(&self, world: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
+    fn draw(&self, _: World<'_>, round: &Round, diagram: &mut Diagram<'_>) {
         let mut area = diagram.area().centered(900.0, 580.0);
         draw_verdict(diagram, area.take_top(if diagram.is_short() { 46.0 } else { 64.0 }), round);
         let tents = if diagram.is_wide() {
