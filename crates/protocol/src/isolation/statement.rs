@@ -24,7 +24,8 @@ impl Key {
     /// All keys, in table order.
     pub const ALL: [Self; 3] = [Self::X, Self::Y, Self::Z];
 
-    const fn name(self) -> &'static str {
+    /// Returns the key's name in schedules and on the page.
+    pub const fn name(self) -> &'static str {
         match self {
             Self::X => "x",
             Self::Y => "y",

@@ -60,7 +60,7 @@ impl Story {
     }
 
     pub(super) fn row(self, key: Key) -> &'static str {
-        self.person(key as u16 + 1).unwrap_or_else(|| key.into())
+        self.person(key as u16 + 1).unwrap_or(key.name())
     }
 
     /// Returns how a sentence refers to a row.

@@ -127,7 +127,7 @@ impl LabView for RingModel {
             Message::Value { item, .. } | Message::Replicate { item, .. }
                 if !has_workload && !strings::is_preloaded(item) =>
             {
-                carrying(message.into(), format_thousands(item.value), sent.from)
+                carrying(faultscope_core::Message::name(message), format_thousands(item.value), sent.from)
             }
             Message::Value { .. } if has_few_keys => {
                 let client = world.node(to).and_then(Node::machine).and_then(Ring::as_client);
