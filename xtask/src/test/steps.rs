@@ -22,8 +22,8 @@ const FOR_HOST: [&str; 3] = ["--workspace", "--exclude", PAGE_PACKAGE];
 /// The test targets that have a module or a check for each lab. The others use labs of their own choice.
 const PER_LAB_TESTS: [&str; 5] =
     ["--test=protocol", "--test=labs", "--test=conformance", "--test=memory", "--test=skills"];
-/// Selects the page.
-const FOR_WASM: [&str; 4] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET];
+/// Selects the page, in the profile that has already compiled its macros and build scripts for the development site.
+const FOR_WASM: [&str; 5] = ["--package", PAGE_PACKAGE, "--target", WASM_TARGET, "--profile=serve"];
 /// Maximum start-up time of `trunk serve` once the page is compiled.
 const TRUNK_TIMEOUT: Duration = Duration::from_secs(900);
 
