@@ -12,7 +12,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use fs_err as fs;
 
-use crate::labs::SEARCH_INDEX_FILE;
+use crate::content::SEARCH_INDEX_FILE;
 use crate::postprocess::{csp, css, html, minify_js, playground};
 use crate::{licenses, workspace};
 
