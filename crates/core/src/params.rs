@@ -67,7 +67,7 @@ macro_rules! params {
         @common $(#[$attr:meta])* $vis:vis $name:ident [$($rule:ty)?]
         $($(#[$field_attr:meta])* $field:ident: $type:ty = $default:expr,)*
     ) => {
-        #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
+        #[derive(Clone, Debug, PartialEq, Eq, Hash)]
         $(#[$attr])*
         $vis struct $name {
             /// The disabled rules.

@@ -11,15 +11,15 @@ use serde::Serialize;
 use crate::NodeId;
 use crate::rules::CitedRules;
 
-/// A value that is cloned, compared, hashed and serialised purely by content.
+/// A value that is cloned, compared and hashed purely by content.
 ///
 /// Use fixed-width integers only: `usize` hashes and prints differently on wasm32.
-pub trait PlainData: Clone + Debug + Eq + Ord + Hash + Serialize + Send + Sync + 'static {}
+pub trait PlainData: Clone + Debug + Eq + Hash + Send + Sync + 'static {}
 
-impl<T: Clone + Debug + Eq + Ord + Hash + Serialize + Send + Sync + 'static> PlainData for T {}
+impl<T: Clone + Debug + Eq + Hash + Send + Sync + 'static> PlainData for T {}
 
 /// A message from one node to another. Usually [derived](derive@crate::Message).
-pub trait Message: PlainData {
+pub trait Message: PlainData + Serialize {
     /// Returns the message's conventional name, such as `RequestVote`. Must match its serde variant name.
     fn name(&self) -> &'static str;
     /// Returns whether this is a response to another message. Diagrams draw responses as hollow shapes.
@@ -27,13 +27,13 @@ pub trait Message: PlainData {
 }
 
 /// The key by which a node sets and cancels a timer. Usually [derived](derive@crate::Timer).
-pub trait Timer: PlainData {
+pub trait Timer: PlainData + Ord + Serialize {
     /// Returns the timer's conventional name, such as `election timeout`.
     fn name(&self) -> &'static str;
 }
 
 /// An operation submitted to a node by a client workload or by the user. Usually [derived](derive@crate::Command).
-pub trait Command: PlainData {
+pub trait Command: PlainData + Serialize {
     /// Returns the operation's name, such as `write`.
     fn name(&self) -> &'static str;
 }
@@ -51,7 +51,7 @@ pub enum Outcome {
 }
 
 /// The response to a command. Usually [derived](derive@crate::Reply).
-pub trait Reply: PlainData {
+pub trait Reply: PlainData + Serialize {
     /// Returns the outcome of the command.
     fn outcome(&self) -> Outcome;
 }
@@ -66,7 +66,7 @@ pub trait Reply: PlainData {
 ///
 /// faultscope_core::rules! { switchable { Majority = "majority", } descriptive {} }
 ///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, Note)]
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, Note)]
 /// enum Election {
 ///     #[note(decision, cites(Majority))]
 ///     BecameLeader { term: u64 },
@@ -79,7 +79,7 @@ pub trait Reply: PlainData {
 /// assert_eq!(won.rules().ids(), ["majority"]);
 /// assert_eq!(Election::Answered { is_granted: false }.name(), "refused vote");
 /// ```
-pub trait Note: PlainData {
+pub trait Note: PlainData + Serialize {
     /// Returns a short name, such as `became leader`.
     fn name(&self) -> &'static str;
     /// Returns the protocol rules that were applied, most relevant first. See [`cite!`](crate::cite).
@@ -99,7 +99,7 @@ pub trait Note: PlainData {
 }
 
 /// An empty type for protocols that have no commands, replies or notes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Command, Reply, Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Command, Reply, Note)]
 pub enum Uninhabited {}
 
 /// A protocol state machine. A value is the volatile state of one node and is dropped when the node crashes.
@@ -115,13 +115,13 @@ pub enum Uninhabited {}
 /// use faultscope_core::{Effects, Input, Message, Protocol, Timer, Uninhabited};
 /// use serde::Serialize;
 ///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Message)]
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Message)]
 /// pub struct Heartbeat;
 ///
 /// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
 /// pub struct Tick;
 ///
-/// #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+/// #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 /// pub struct Server {
 ///     pub received: u64,
 /// }
@@ -199,7 +199,7 @@ pub trait Protocol: PlainData {
 }
 
 /// An input to a state machine.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input<P: Protocol> {
     /// A message from another node.
     Message {
@@ -220,7 +220,7 @@ pub enum Input<P: Protocol> {
 }
 
 /// A side effect requested by a state machine. Effects are applied in order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect<P: Protocol> {
     /// Sends a message once all earlier forced writes are durable.
     Send {

@@ -68,8 +68,8 @@ pub use search::{
 };
 pub use step_index::{IndexEntry, StepEntries};
 pub use type_erasure::{
-    ClientWorkload, Factory, Machine, MachineCore, MakeCommand, NodeSpec, ParseCommandError, Payload,
-    TypedFactory, WorkloadGate,
+    ClientWorkload, Factory, InterchangeableNodes, Machine, MachineCore, MakeCommand, NodeSpec,
+    ParseCommandError, Payload, TypedFactory, WorkloadGate,
 };
 pub use typed_view::{
     InFlight, ObserveFn, TypedEnvelope, TypedMonitor, TypedNode, TypedRef, TypedStep, TypedWorld,
@@ -109,8 +109,8 @@ pub struct SimConfig {
     pub manual: bool,
     /// The properties to check.
     pub properties: Vec<Property>,
-    /// Groups of interchangeable nodes: permuting a group's ids maps any execution to another valid one.
-    pub symmetry: Vec<Vec<NodeId>>,
+    /// The nodes that symmetry reduction may permute, if any.
+    pub symmetry: Option<InterchangeableNodes>,
 }
 
 impl SimConfig {

@@ -189,7 +189,7 @@ fn toy_config(seed: u64, servers: u16, disk_us: std::ops::Range<u64>) -> SimConf
             PropertyKind::Always,
             FnMonitor::boxed(Vec::new(), monotone),
         )],
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 

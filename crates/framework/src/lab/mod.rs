@@ -32,8 +32,8 @@ use std::sync::Arc;
 
 use faultscope_core::{NodeId, Protocol};
 use faultscope_sim::{
-    Evidence, Factory, FaultKind, InFlightMessage, Node, NodeSpec, Payload, Property, PropertyId, Recorder,
-    SimState, Step, TypedFactory, World,
+    Evidence, Factory, FaultKind, InFlightMessage, InterchangeableNodes, Node, NodeSpec, Payload, Property,
+    PropertyId, Recorder, SimState, Step, TypedFactory, World,
 };
 use serde_json::{Map, Value};
 
@@ -588,7 +588,7 @@ pub trait Variant: Sync {
     fn properties(&self, settings: &Settings) -> Vec<Property>;
 
     /// See [`LabModel::symmetry`].
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>>;
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes>;
 
     /// See [`LabAssumptions::settle_time_us`].
     fn settle_time_us(&self, settings: &Settings) -> u64;

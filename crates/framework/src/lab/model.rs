@@ -1,7 +1,7 @@
 //! The typed traits for what a lab simulates and assumes.
 
-use faultscope_core::{NodeId, Protocol};
-use faultscope_sim::{FaultKind, Property, TypedFactory, TypedNode, TypedWorld};
+use faultscope_core::Protocol;
+use faultscope_sim::{FaultKind, InterchangeableNodes, Property, TypedFactory, TypedNode, TypedWorld};
 
 use crate::lab::coding_task::CodingTask;
 use crate::lab::i18n::LocalizedText;
@@ -47,15 +47,15 @@ pub trait LabModel: Sync {
     /// - the protocol treats its nodes alike: none is distinguished, none wins by id, and nothing depends on
     ///   the order in which a step sends messages;
     /// - the properties treat them alike;
-    /// - states, messages and commands serialise a node as a bare [`NodeId`] value or key, never within a
+    /// - states, messages and commands serialise a node as a bare `NodeId` value or key, never within a
     ///   longer string or as a number, and omit nothing that affects future behaviour;
     /// - order is irrelevant in any list, set or tuple that contains only nodes.
     ///
     /// The reduction is off while clients have workload left, because a generated command may name a node.
     /// `crates/labs/tests/labs/search/symmetry.rs` checks soundness by replaying random paths with permuted ids.
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         let _ = settings;
-        Vec::new()
+        None
     }
 
     /// Returns the key of the setting, if any, whose current value overrides the setting `key`.

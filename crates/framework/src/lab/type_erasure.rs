@@ -1,8 +1,8 @@
 //! Adapts a lab's typed traits to the type-erased [`Variant`].
 
-use faultscope_core::NodeId;
 use faultscope_sim::{
-    FaultKind, InFlight, InFlightMessage, Node, Payload, Property, Recorder, SimState, TypedRecorder, World,
+    FaultKind, InFlight, InFlightMessage, InterchangeableNodes, Node, Payload, Property, Recorder, SimState,
+    TypedRecorder, World,
 };
 use serde_json::{Map, Value};
 
@@ -49,7 +49,7 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         self.model.properties(settings)
     }
 
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         self.model.symmetry(settings)
     }
 

@@ -10,7 +10,7 @@ use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
+use faultscope_sim::{InterchangeableNodes, ParseCommandError, Property, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
@@ -65,12 +65,12 @@ impl LabModel for CommitModel {
 
     /// Treats participants as interchangeable, except where the lowest ID becomes the backup or commits first.
     /// Node IDs in commands are permuted along with the state.
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         if matches!(self.protocol, Protocol::ThreePhase | Protocol::OnePhase) {
-            return Vec::new();
+            return None;
         }
         let participants = settings.read(setting::PARTICIPANTS);
-        vec![(2..=participants + 1).map(NodeId::server).collect()]
+        Some(InterchangeableNodes::new::<Commit>(vec![(2..=participants + 1).map(NodeId::server).collect()]))
     }
 
     fn stall_reason(&self, world: World<'_>, _: &Settings) -> Option<StallReason> {

@@ -8,7 +8,7 @@ use faultscope_framework::lab::model::{LabModel, TypedCluster};
 use faultscope_framework::lab::request_liveness::StallReason;
 use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
+use faultscope_sim::{InterchangeableNodes, ParseCommandError, Property, TypedFactory};
 
 use super::World;
 use super::properties::{self, stall_reason};
@@ -132,12 +132,13 @@ impl LabModel for RaftModel {
 
     /// Returns the interchangeable servers. There are none with clients, which try servers in order, or with
     /// unequal initial logs.
-    fn symmetry(&self, settings: &Settings) -> Vec<Vec<NodeId>> {
+    fn symmetry(&self, settings: &Settings) -> Option<InterchangeableNodes> {
         match settings.read(setting::CLIENTS) {
             0 if !settings.read(setting::UNEQUAL_LOGS) => {
-                vec![(1..=settings.read(setting::SERVERS)).map(NodeId::server).collect()]
+                let servers = (1..=settings.read(setting::SERVERS)).map(NodeId::server).collect();
+                Some(InterchangeableNodes::new::<Raft>(vec![servers]))
             }
-            _ => Vec::new(),
+            _ => None,
         }
     }
 

@@ -69,7 +69,7 @@ rules! {
 }
 
 /// The algorithm that selects a server for each request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Algorithm {
     /// A random server, in proportion to its weight.
@@ -84,7 +84,7 @@ pub enum Algorithm {
 }
 
 /// The health-checking strategy of a balancer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HealthChecking {
     /// Probes each server periodically.
@@ -185,7 +185,7 @@ impl Params {
 }
 
 /// Durable state: a boot counter that keeps request numbers unique across restarts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -203,8 +203,7 @@ fn start_incarnation(stable: Stable, fx: &mut NodeEffects<'_>) -> u64 {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Balance {
     /// Forwards requests to servers.
     Balancer(Balancer),

@@ -7,7 +7,7 @@ use super::message::Status;
 use super::{Algorithm, Rule};
 
 /// An event reported by a node. `number` is the client's request number, except in `TimedOut`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
     /// A balancer forwarded a request to a server.

@@ -21,7 +21,7 @@ pub enum Dependency {
 }
 
 /// An observable protocol event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
     /// The process broadcast a new message.

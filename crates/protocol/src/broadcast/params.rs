@@ -1,7 +1,6 @@
 //! The guarantees, rules and parameters of broadcast.
 
 use faultscope_core::{NodeId, params, rules};
-use serde::Serialize;
 
 /// The process that numbers messages under [`Order::Sequencer`].
 pub const SEQUENCER: NodeId = NodeId::server(1);
@@ -26,7 +25,7 @@ rules! {
 }
 
 /// The order in which messages are delivered.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Order {
     /// The order of arrival.
     Unordered,
@@ -41,7 +40,7 @@ pub enum Order {
 }
 
 /// The guarantee if a sender crashes. [`Order::Isis`] ignores it, because it needs every process anyway.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reliability {
     /// Only the sender transmits a message.
     BestEffort,

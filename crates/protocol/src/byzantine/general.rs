@@ -19,7 +19,7 @@ pub enum Timer {
 }
 
 /// The state of a general.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
     /// The latest instance that it knows of.
     pub instance: Instance,

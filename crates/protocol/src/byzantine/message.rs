@@ -57,7 +57,7 @@ pub struct Report {
 }
 
 /// A message between generals.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// The commander's message to a lieutenant.
     Order(Report),
@@ -74,7 +74,7 @@ impl Message {
 }
 
 /// What a traitor tells one lieutenant.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Tactic {
     /// The order that it was given.
@@ -103,7 +103,7 @@ impl Tactic {
 }
 
 /// An operation that the user submits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes the commander give this order, after any running instance. Automatic orders then stop.
     Order(Order),
@@ -114,7 +114,7 @@ pub enum Command {
 }
 
 /// The response to a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The command was accepted.
     #[reply(ok)]

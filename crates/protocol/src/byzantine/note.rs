@@ -7,7 +7,7 @@ use super::message::{InstanceId, Order};
 use super::params::Rule;
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The commander started an instance.
     Ordered {

@@ -33,7 +33,7 @@ params! {
 const IDLE_SLOTS: u64 = 2;
 
 /// A message between the generals.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Proposes to attack at the end of a round.
     Plan {
@@ -70,7 +70,7 @@ pub enum Timer {
 }
 
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A general reached the time of the attack.
     #[note(decision, cites(AwaitAll))]
@@ -83,7 +83,7 @@ pub enum Note {
 }
 
 /// The state of a general.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct General {
     /// The current round, from 1.
     pub round: u64,

@@ -52,7 +52,7 @@ impl Params {
 }
 
 /// A closed interval that contains the true time, provided that the clock is within ε of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Interval {
     /// The clock's reading minus ε, which may be negative early in a run.
     pub earliest_us: i64,
@@ -68,7 +68,7 @@ impl Interval {
 }
 
 /// A message between the servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A user has seen a post and comments on it.
     PostSeen {
@@ -87,7 +87,7 @@ pub enum Timer {
 }
 
 /// A trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A transaction started and got its timestamp.
     #[note(cites(Start))]
@@ -109,7 +109,7 @@ pub enum Note {
 }
 
 /// The state of a server.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Server {
     /// The timestamp of the latest transaction since the server started.
     pub timestamp_us: Option<i64>,

@@ -20,7 +20,7 @@ use super::{
 };
 
 /// The state of the coordinator, or of any acceptor in Paxos Commit.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Coordinator {
     /// Persistent state, including writes that are not yet durable.
     pub disk: CoordinatorDisk,
@@ -33,7 +33,7 @@ pub struct Coordinator {
 }
 
 /// The phase of a transaction at the coordinator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Undecided and waiting for votes.
@@ -53,7 +53,7 @@ pub enum Phase {
 }
 
 /// The coordinator's state for one transaction.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct CoordinatorTransaction {
     /// The current phase.
     pub phase: Phase,

@@ -48,7 +48,7 @@ pub enum Vote {
 }
 
 /// The state of a transaction at one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// Not yet voted; the node may still abort unilaterally.
@@ -102,7 +102,7 @@ impl fmt::Display for Ballot {
 pub type AcceptedVotes = VecMap<NodeId, (Ballot, Vote)>;
 
 /// The reason for a NO vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NoVoteReason {
     /// An account is locked by another transaction.
@@ -122,7 +122,7 @@ pub enum NoVoteReason {
 }
 
 /// A debit or a credit of one account at one participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct AccountChange {
     /// The account's number at its participant, from 1.
     pub account: u32,
@@ -131,7 +131,7 @@ pub struct AccountChange {
 }
 
 /// One leg of a transfer: a debit or credit at a given participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct TransferPart {
     /// The participant that holds the account.
     pub participant: NodeId,
@@ -142,7 +142,7 @@ pub struct TransferPart {
 }
 
 /// A message of any of the atomic commit protocols.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {
@@ -414,7 +414,7 @@ impl Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// To a client: apply these changes atomically. They must sum to 0 and name each account at most once.
     Transfer {
@@ -426,7 +426,7 @@ pub enum Command {
 }
 
 /// The reason a client rejects a transfer without starting it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransferRejectReason {
     /// The transfer has no changes.
@@ -442,7 +442,7 @@ pub enum TransferRejectReason {
 }
 
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The transfer committed, though some participants may not have applied it yet.
     #[reply(ok)]

@@ -130,7 +130,7 @@ rules! {
 }
 
 /// An atomic commit protocol.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// Two-phase commit with presumed abort, as published.
@@ -150,7 +150,7 @@ pub enum Variant {
 }
 
 /// The node to which a client sends BEGIN.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum BeginRecipient {
     /// The coordinator, as in textbooks.
@@ -191,7 +191,7 @@ params! {
 }
 
 /// The state machine of one node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Commit {
     /// The coordinator, which collects the votes and decides, or another Paxos Commit acceptor.

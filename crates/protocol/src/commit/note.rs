@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{Ballot, Decision, NoVoteReason, Rule, TransactionId};
 
 /// The reason for a decision.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DecisionReason {
     /// Coordinator: all voted YES.
@@ -41,7 +41,7 @@ pub enum DecisionReason {
 }
 
 /// An observable protocol event. Notes are deferred until earlier forced writes are durable.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The coordinator requested votes.
     #[note(cites(Begin))]

@@ -15,7 +15,7 @@ use super::stable_storage::{ParticipantDisk, ParticipantRecord, Stable};
 use super::{NodeEffects, Params, Rule, Variant, acceptor_ids, coordinator_id};
 
 /// The state of a participant.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Participant {
     /// Persistent state, including writes that are not yet durable.
     pub disk: ParticipantDisk,
@@ -28,7 +28,7 @@ pub struct Participant {
 }
 
 /// A participant's state for one transaction.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct ParticipantTransaction {
     /// The in-memory state, which may be ahead of the disk.
     pub state: State,

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::tree::{ClientOperation, Entry, FiredWatch, OpResult, SessionId, State, Watch, Zxid};
 
 /// A message between servers, or between a client and a server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A candidate requests votes.
     Elect {
@@ -174,9 +174,9 @@ pub enum Timer {
 }
 
 /// An uninhabited command type. The host protocol issues requests through [`super::Client::submit`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {}
 
 /// An uninhabited reply type, since there are no commands.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {}

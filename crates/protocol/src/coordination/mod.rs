@@ -47,7 +47,6 @@ pub use client::{Client, Event, PendingRequest, SessionState};
 use faultscope_core::{Effect, Effects, Input, NodeConfig, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
-use serde::Serialize;
 pub use server::{Leader, PendingEntry, Role, Server};
 pub use tree::{
     ClientOperation, Entry, FiredWatch, OpError, OpResult, Precondition, Session, SessionId, Stat, State,
@@ -125,7 +124,7 @@ impl Params {
 }
 
 /// The state that survives a crash. Servers and clients use different fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Server: the highest epoch voted in or accepted.
     pub promised: u32,
@@ -136,8 +135,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node. A client that is not embedded only keeps a session alive.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Coordination {
     /// A server of the ensemble.
     Server(Server),

@@ -7,7 +7,7 @@ use super::Rule;
 use super::tree::{SessionId, WatchedChange, Zxid};
 
 /// An observable protocol event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A server became a candidate.
     #[note(cites(Stand))]

@@ -9,7 +9,7 @@ use super::state::State;
 use super::version::{Tag, VersionVector};
 
 /// A message between replicas. State-based types use the first two, and operation-based types the others.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Message {
     /// The sender's state just after an edit.
@@ -36,7 +36,7 @@ pub enum Timer {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The edit is durable on this replica.

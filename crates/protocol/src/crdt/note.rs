@@ -9,7 +9,7 @@ use super::state::Value;
 use super::version::{Tag, VersionVector};
 
 /// An observable protocol event, emitted once it is durable. `version` and `value` are those after the event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
     /// The replica made an edit.

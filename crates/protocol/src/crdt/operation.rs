@@ -30,7 +30,7 @@ impl Item {
 }
 
 /// An edit, or a change of mode. Indices start at 0 and count visible characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Command {
@@ -68,7 +68,7 @@ impl Command {
 }
 
 /// The reason why an edit had no effect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Refusal {
     /// The command belongs to another kind of data type.
@@ -82,7 +82,7 @@ pub enum Refusal {
 }
 
 /// An update: a command, and what its replica had observed.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Operation {
     /// The identity of the update.
     pub tag: Tag,

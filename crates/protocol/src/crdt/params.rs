@@ -1,7 +1,6 @@
 //! The data types, rules and parameters of a replica.
 
 use faultscope_core::{DisabledRules, params, rules};
-use serde::Serialize;
 
 use super::version::Timestamp;
 
@@ -44,7 +43,7 @@ pub enum Kind {
 }
 
 /// A data type and its way of resolving conflicts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DataType {
     /// An observed-remove set: a remove turns the tags that it has seen into tombstones.
     OrSet,

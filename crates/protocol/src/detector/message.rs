@@ -4,7 +4,7 @@ use faultscope_core::NodeId;
 use serde::Serialize;
 
 /// The status of a peer according to one member.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PeerStatus {
     /// Believed to be alive.
@@ -17,7 +17,7 @@ pub enum PeerStatus {
 }
 
 /// A SWIM membership update, piggybacked on other messages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct MembershipUpdate {
     /// The member that the update describes.
     pub member: NodeId,
@@ -32,7 +32,7 @@ pub struct MembershipUpdate {
 }
 
 /// A message between members.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(
     missing_docs,
     reason = "`life` is the sender's generation, and `number` matches a response to its request"
@@ -84,7 +84,7 @@ pub enum Timer {
 }
 
 /// A command that injects or clears a host-level fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Hangs the process. The kernel keeps running.
@@ -98,7 +98,7 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The command was applied.

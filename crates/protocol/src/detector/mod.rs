@@ -57,7 +57,7 @@ rules! {
 }
 
 /// The failure detection algorithm.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum DetectionMethod {
     /// Suspects a member after a period without heartbeats.
@@ -104,14 +104,14 @@ params! {
 }
 
 /// Durable state: a boot counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the member has booted.
     pub boot_count: u32,
 }
 
 /// A member's view of one peer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Peer {
     /// The peer's status according to this member.
     pub status: PeerStatus,
@@ -136,8 +136,7 @@ pub struct Peer {
 }
 
 /// An input that the kernel buffers for a hung process.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum BufferedInput {
     /// A message and its sender.
     Message(NodeId, Message),
@@ -149,7 +148,7 @@ pub enum BufferedInput {
 const SOCKET_BUFFER_LEN: usize = 32;
 
 /// A member process together with its host.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
     /// The number of times this member has booted.
     pub generation: u32,

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{DetectionMethod, Rule};
 
 /// An event reported by a member.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
     /// The member heard from a peer for the first time.

@@ -6,7 +6,7 @@ use serde::Serialize;
 use crate::coordination;
 
 /// A message of any of the election algorithms.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum Message {
     /// Announces the sender's random number.
@@ -102,7 +102,7 @@ impl From<coordination::Timer> for Timer {
 }
 
 /// A command for a bully or ring participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Starts an election as if the leader had timed out.
@@ -110,7 +110,7 @@ pub enum Command {
 }
 
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The election has started.

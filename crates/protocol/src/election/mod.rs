@@ -75,7 +75,7 @@ pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
 >(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
 /// An election algorithm.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// Deliberately flawed: each node broadcasts a random number and the highest wins, without a quorum.
@@ -100,7 +100,7 @@ impl Variant {
 }
 
 /// The initial condition of a run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum StartMode {
     /// Every node starts an election immediately.
@@ -114,7 +114,7 @@ pub enum StartMode {
 }
 
 /// The order of ids around the Chang–Roberts ring, in the direction of travel.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RingOrder {
     /// Each node picks a random id.
@@ -152,7 +152,6 @@ params! {
     }
     non_const {
         /// The parameters of the coordination service.
-        #[serde(skip)]
         service: Arc<coordination::Params> =
             Arc::new(coordination::Params { first: 6, roots: &[PARENT_PATH], ..Default::default() }),
     }
@@ -171,7 +170,7 @@ impl Params {
 }
 
 /// The durable state. Each algorithm uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Bully and ring: the latest known epoch, or `None` until the first write is durable.
     pub epoch: Option<u32>,
@@ -182,8 +181,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Election {
     /// A participant in the highest-random-number algorithm.
     RandomMax(RandomMaxNode),

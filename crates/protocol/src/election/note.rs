@@ -7,7 +7,7 @@ use super::Rule;
 use crate::coordination;
 
 /// A trace event of an election.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The node picked its random number.
     #[note(cites(Draw))]

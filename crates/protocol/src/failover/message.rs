@@ -7,7 +7,7 @@ use super::View;
 use crate::replication::{Position, Record, Write};
 
 /// A message between clients, sites and the witness.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A query for the active site.
     Lookup,
@@ -113,7 +113,7 @@ pub enum Timer {
 }
 
 /// A command for a client or a site.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Makes a client issue a write, identified by the client and its next serial.
@@ -123,7 +123,7 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The write was acknowledged.

@@ -60,7 +60,7 @@ rules! {
 }
 
 /// The trigger for a site to continue without its peer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FailoverTrigger {
     /// Automatic: a site asks the witness when its peer times out.
@@ -115,7 +115,7 @@ impl View {
 }
 
 /// Durable state. Each role uses only its own fields.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The latest known view.
     pub view: View,
@@ -134,8 +134,7 @@ impl Default for Stable {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Failover {
     /// A site that stores data.
     Site(Site),

@@ -7,7 +7,7 @@ use super::Rule;
 use crate::replication::Write;
 
 /// An event reported by a site, the witness or a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The active site acknowledged a write.
     #[note(decision, cites(BothSites, FlushFirst))]

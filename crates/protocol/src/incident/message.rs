@@ -25,7 +25,7 @@ pub struct ServiceVersion {
 }
 
 /// The lifecycle phase of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicaPhase {
     /// Starting up.
@@ -37,7 +37,7 @@ pub enum ReplicaPhase {
 }
 
 /// A replica's status as reported by its host. A hung replica is still reported as ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
     /// The service and version that the replica runs.
     pub job: ServiceVersion,
@@ -59,7 +59,7 @@ impl Replica {
 }
 
 /// A remediation requested by the on-call engineer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OperatorAction {
     /// Restarts the replica on a host.
@@ -77,7 +77,7 @@ pub enum OperatorAction {
 /// A fault that an on-call scenario injects into a host.
 ///
 /// Unlike the simulator's faults, it is not readable in the run's link, which would reveal the diagnosis.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum HostFault {
     /// The replica hangs until it is restarted.
@@ -89,7 +89,7 @@ pub enum HostFault {
 }
 
 /// An alert or log event for the on-call console.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ConsoleEvent {
     /// Alert: customer requests are failing.
     Errors,
@@ -115,7 +115,7 @@ impl ConsoleEvent {
 }
 
 /// The results of one health check, as sent to the console.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct HealthReport {
     /// The time of creation on the monitor's clock, in microseconds.
     pub written_us: u64,
@@ -128,7 +128,7 @@ pub struct HealthReport {
 }
 
 /// A message between clients, the balancer, hosts and the monitor.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A customer's purchase request.
@@ -206,7 +206,7 @@ pub enum Timer {
 }
 
 /// A command for a customer, the console, a host or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Makes a customer send a purchase.
@@ -237,7 +237,7 @@ fn action_name(action: &OperatorAction) -> &'static str {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The purchase succeeded.

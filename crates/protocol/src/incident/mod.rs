@@ -33,7 +33,6 @@ pub use message::{
 };
 pub use monitor::{HostStatus, IncidentMilestones, Monitor};
 pub use note::Note;
-use serde::Serialize;
 
 /// The role of the balancer in [`faultscope_core::NodeConfig::role`].
 pub const BALANCER: u8 = 1;
@@ -158,7 +157,7 @@ fn colocated_replicas(host: NodeId, service: Service, placed: &VecMap<NodeId, Se
 }
 
 /// State that survives a crash.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -170,8 +169,7 @@ pub struct Stable {
 const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum IncidentNode {
     /// Routes and retries requests.
     Balancer(Balancer),

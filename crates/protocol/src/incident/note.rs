@@ -7,7 +7,7 @@ use super::Rule;
 use super::message::{ConsoleEvent, OperatorAction, ServiceVersion};
 
 /// An event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the lab's strings describe each field")]
 pub enum Note {
     /// A customer's purchase succeeded.

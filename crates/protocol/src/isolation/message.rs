@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::statement::{Response, Statement, TxnId};
 
 /// A message between a session and the database.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Runs a statement. It is sent until it has a result, and executed once.
     Query {
@@ -57,7 +57,7 @@ pub enum Timer {
 }
 
 /// A command from the user. While a statement is outstanding, `Next` and `Abort` wait for its result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Runs the transaction's next statement.
@@ -76,7 +76,7 @@ pub enum Command {
 }
 
 /// The immediate result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied or queued.

@@ -7,7 +7,7 @@ use super::params::Rule;
 use super::statement::{AbortReason, Response, Statement, TxnId, Version};
 
 /// A trace event. All but [`Note::Acknowledged`] come from the database, in execution order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The first statement of a transaction arrived.
     Began {

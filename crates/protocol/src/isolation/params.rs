@@ -24,7 +24,7 @@ rules! {
 }
 
 /// The concurrency control of all transactions. At every level, a writer locks its row until it ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
     /// A read returns the latest version, even if it is uncommitted.
@@ -42,7 +42,7 @@ pub enum Level {
 }
 
 /// How deadlocks are handled. A transaction that retries a failed one inherits its age.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DeadlockPolicy {
     /// A cycle in the wait-for graph aborts one of its transactions.
@@ -54,7 +54,7 @@ pub enum DeadlockPolicy {
 }
 
 /// The table and the programs that the sessions run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Scenario {
     /// Rows x and y are 1 while the doctors T1 and T2 are on call. Each reads both rows, leaves if both are on

@@ -77,7 +77,7 @@ impl Serialize for TxnId {
 }
 
 /// An SQL statement. A transaction begins with its first statement.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Statement {
     /// `SELECT`: reads the given rows.
@@ -115,7 +115,7 @@ impl Statement {
 }
 
 /// The reason why a transaction was aborted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum AbortReason {
     /// The session requested it.
@@ -137,7 +137,7 @@ pub enum AbortReason {
 }
 
 /// The database's response to a statement.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Response {
     /// The statement is waiting for a lock. Another response follows.
@@ -160,7 +160,7 @@ impl Response {
 }
 
 /// A version of a row.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
     /// The row.
     pub key: Key,

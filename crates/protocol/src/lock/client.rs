@@ -22,7 +22,7 @@ use super::{Lock, NodeEffects, Rule, Variant};
 use crate::coordination;
 
 /// The phase of an increment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
     /// Backing off before the next attempt.
@@ -46,7 +46,7 @@ pub enum Phase {
 }
 
 /// An increment in progress.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct PendingIncrement {
     /// The ID of the command to reply to.
     pub op: u64,
@@ -67,7 +67,7 @@ pub struct PendingIncrement {
 }
 
 /// A client's state. Lock ownership is not persisted, so it is forgotten in a crash.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The increment in progress, if any.
     pub job: Option<PendingIncrement>,

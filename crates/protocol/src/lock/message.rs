@@ -35,7 +35,7 @@ impl fmt::Display for LockAttemptId {
 }
 
 /// The lock key and its metadata.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct LockKey {
     /// The key's value, which identifies the holder.
     pub owner: LockAttemptId,
@@ -58,7 +58,7 @@ pub enum StoreCommand {
 }
 
 /// A message between a client and a store, a mutex or the resource, or between the lock service's servers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Set the key if it does not exist: `SETNX`, or `SET NX PX` with an expiry.
     SetNx {
@@ -219,7 +219,7 @@ impl From<coordination::Timer> for Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// To a client: increment the counter under the lock.
@@ -231,7 +231,7 @@ pub enum Command {
 }
 
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The resource has acknowledged the write.

@@ -74,7 +74,7 @@ pub const SWITCHABLE_WITH_SERVICE: &[&str] = &concat_rule_ids::<
 >(Rule::SWITCHABLE, coordination::Rule::SWITCHABLE);
 
 /// A lock implementation.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Variant {
     /// No lock at all.
@@ -104,7 +104,7 @@ impl Variant {
 }
 
 /// A store's durability policy.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Fsync {
     /// Changes are durable before the response is sent.
@@ -148,7 +148,6 @@ params! {
     }
     non_const {
         /// Parameters of the embedded coordination service.
-        #[serde(skip)]
         service: Arc<coordination::Params> =
             Arc::new(coordination::Params { first: 2, roots: &[LOCK_ROOT], ..Default::default() }),
     }
@@ -210,8 +209,7 @@ fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
 }
 
 /// The state that survives a crash, by role. Mutexes persist nothing, and clients at most their incarnation.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Stable {
     /// A new or wiped disk.
     #[default]
@@ -241,8 +239,7 @@ impl Stable {
 }
 
 /// The state machine of one node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Lock {
     /// The resource that stores the shared counter.
     Resource(Resource),

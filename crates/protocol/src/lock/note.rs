@@ -8,7 +8,7 @@ use super::message::LockAttemptId;
 use crate::coordination;
 
 /// An observable protocol event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The lock was granted. In Redlock only the client can determine this.
     #[note(cites(Grant))]

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::data::{BlockId, Lines, Task};
 
 /// A message between the master and a worker, or between two workers.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A worker's periodic report of its blocks and tasks.
     Heartbeat {
@@ -153,14 +153,14 @@ pub enum Timer {
 }
 
 /// A user command to the master.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Requests the word counts, which starts a job unless one is running.
     Count,
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The job completed.

@@ -53,7 +53,7 @@ rules! {
 }
 
 /// The destination of a job's counts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OutputDestination {
     /// Files, whose blocks are replicated like those of the input.
@@ -102,7 +102,7 @@ params! {
 }
 
 /// The durable state of a node. Each role uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The worker's boot count.
     pub incarnation: u32,
@@ -117,8 +117,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MapReduce {
     /// The master, always n1.
     Master(Master),

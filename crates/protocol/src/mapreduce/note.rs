@@ -7,7 +7,7 @@ use super::Rule;
 use super::data::{BlockId, Task};
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The input has been replicated to the workers.
     #[note(decision, cites(TwoRacks))]

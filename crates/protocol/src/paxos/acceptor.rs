@@ -1,7 +1,6 @@
 //! The acceptor, which persists each promise and acceptance before it responds (§2.2).
 
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::ballot::{Ballot, Vote};
 use super::message::Message;
@@ -9,7 +8,7 @@ use super::note::Note;
 use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// An acceptor's state for one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct InstanceState {
     /// The highest promised ballot. Lower ballots are rejected.
     pub promised: Ballot,
@@ -18,7 +17,7 @@ pub struct InstanceState {
 }
 
 /// An acceptor's state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acceptor {
     /// The promise and accepted proposal of each instance (persistent).
     pub slots: ByInstance<InstanceState>,

@@ -39,7 +39,7 @@ pub struct Vote {
 }
 
 /// The acceptances that a proposer or learner has received for one instance.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Tally {
     votes: VecMap<Vote, VecSet<NodeId>>,
 }

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::ballot::{Ballot, Vote};
 
 /// A Paxos message, which belongs to exactly one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Phase 1a: requests a promise from an acceptor.
     Prepare {
@@ -109,7 +109,7 @@ pub enum Timer {
 }
 
 /// A command submitted to a client, or directly to a proposer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Proposes a value for an instance.
@@ -122,7 +122,7 @@ pub enum Command {
 }
 
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// A value was chosen, though not necessarily the proposed one.

@@ -62,7 +62,7 @@ rules! {
 }
 
 /// The delay before a proposer retries with a higher ballot, after being preempted or timing out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Backoff {
     /// A random delay.
@@ -134,7 +134,7 @@ fn server_range(offset: u16, count: u16) -> impl Iterator<Item = NodeId> {
 }
 
 /// The durable state. Each role uses only its own field.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Proposer: the highest round started in each instance, so that no ballot is used for two values.
     pub rounds: ByInstance<u32>,
@@ -145,8 +145,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Paxos node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Paxos {
     /// A node that runs ballots.
     Proposer(Proposer),

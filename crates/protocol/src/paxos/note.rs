@@ -7,7 +7,7 @@ use super::Rule;
 use super::ballot::{Ballot, Vote};
 
 /// A trace event of a Paxos node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A proposer started phase 1.
     #[note(cites(Phase1a))]

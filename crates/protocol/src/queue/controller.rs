@@ -5,7 +5,6 @@ pub(super) mod transaction;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use self::group::Group;
 use self::transaction::Transaction;
@@ -15,7 +14,7 @@ use super::topic::Partition;
 use super::{NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The controller's record of a broker.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Registration {
     /// The broker's boot count, or 0 before it registers.
     pub incarnation: u32,
@@ -24,7 +23,7 @@ pub struct Registration {
 }
 
 /// The controller's state, all of which is durable.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Controller {
     /// The metadata version, incremented on every change.
     pub version: u32,

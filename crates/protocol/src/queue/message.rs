@@ -15,7 +15,7 @@ pub type Leaders = Vec<(Option<NodeId>, u32)>;
 ///
 /// It is the operation for which a restarted producer requests an ID, or the member epoch of a rejected commit that
 /// precedes processing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CorrelationId(pub Option<u64>);
 
 /// Hashes nothing for `None`, so that other runs keep their published fingerprints.
@@ -28,7 +28,7 @@ impl Hash for CorrelationId {
 }
 
 /// The result of a produce request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ProduceResult {
     /// The record is stored at this offset on as many replicas as `acks` requires.
@@ -46,7 +46,7 @@ pub enum ProduceResult {
 }
 
 /// A Kafka request or response.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "fields are named after Kafka's")]
 pub enum Message {
     /// Registers a newly started broker with the controller.
@@ -165,7 +165,7 @@ pub enum Timer {
 }
 
 /// A user command to a producer or consumer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Produces records with consecutive values, in one transaction if transactions are enabled.
@@ -192,7 +192,7 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The records are stored to the extent that `acks` requires.

@@ -75,7 +75,7 @@ rules! {
 }
 
 /// The replicas that must store a record before it is acknowledged.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Acks {
     /// All in-sync replicas.
@@ -203,7 +203,7 @@ impl Params {
 }
 
 /// The point at which a consumer commits its offset.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CommitMode {
     /// After processing: at-least-once delivery.
@@ -216,8 +216,7 @@ pub enum CommitMode {
 }
 
 /// The durable state of a node, by role. Producers have none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Stable {
     /// An unwritten or wiped disk.
     #[default]
@@ -236,8 +235,7 @@ pub enum Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Queue {
     /// The controller and both coordinators.
     Controller(Box<Controller>),

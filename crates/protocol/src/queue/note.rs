@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{Rule, TopicPartition};
 
 /// The reason a broker qualified as leader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ElectionReason {
     /// The broker is in the ISR.
@@ -20,7 +20,7 @@ pub enum ElectionReason {
 }
 
 /// A protocol event reported by a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the fields match those of the messages")]
 pub enum Note {
     /// The controller elected a leader.

@@ -67,7 +67,7 @@ impl Serialize for TopicPartition {
 }
 
 /// The controller's metadata for one partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Partition {
     /// The leader, if there is one.
     pub leader: Option<NodeId>,

@@ -7,7 +7,7 @@ use super::subtree::Subtree;
 use super::version::Records;
 
 /// A quorum message. `op` is the client's operation ID, and `records` holds the sender's versions of `key`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are described on the enum or variant")]
 pub enum Message {
     /// Requests a server's versions of a key.
@@ -50,7 +50,7 @@ pub enum Timer {
 }
 
 /// A user command to a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Command {
@@ -76,7 +76,7 @@ impl Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Reply {

@@ -48,7 +48,7 @@ rules! {
 }
 
 /// The scheme for versioning writes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Versioning {
     /// One more than the highest version seen. Ties go to the higher client ID.
@@ -105,7 +105,7 @@ impl Params {
 }
 
 /// The durable state of a node. Servers and clients use only their own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The client's boot count, which keeps versions unique across restarts.
     pub incarnation: u32,
@@ -116,8 +116,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Quorum {
     /// A storage server.
     Replica(Replica),

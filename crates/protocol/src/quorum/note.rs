@@ -7,7 +7,7 @@ use super::Rule;
 use super::subtree::Subtree;
 
 /// A protocol event reported by a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the fields are described on each variant")]
 pub enum Note {
     /// A client merged R responses into a read result.

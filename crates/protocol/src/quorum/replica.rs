@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Message, Reply, Timer};
 use super::note::Note;
@@ -11,7 +10,7 @@ use super::version::{Record, Records, Version, merge};
 use super::{MAX_KEYS, NodeEffects, Quorum, Rule, Stable};
 
 /// A storage server's replicated records and hinted writes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The replicated records, by key.
     pub store: VecMap<u8, Records>,

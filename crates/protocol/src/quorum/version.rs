@@ -75,7 +75,7 @@ impl Serialize for Version {
 }
 
 /// A versioned value.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Record {
     /// The version assigned by the writer.
     pub version: Version,
@@ -88,7 +88,7 @@ pub struct Record {
 
 /// The wall-clock time in microseconds at which a tombstone expires, or `None` if it is kept forever, which does not
 /// affect a run's fingerprint.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Expiry(pub Option<u64>);
 
 impl Expiry {

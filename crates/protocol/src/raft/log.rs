@@ -25,7 +25,7 @@ pub(super) fn key_by_name<S: Serializer>(key: &u8, serializer: S) -> Result<S::O
 }
 
 /// The state machine operation in a log entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogOperation {
     /// Does nothing.
@@ -82,7 +82,7 @@ impl LogOperation {
 }
 
 /// A log entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
     /// The term in which the leader received the entry.
     pub term: u64,
@@ -94,7 +94,7 @@ pub struct Entry {
 const CHUNK_LEN: usize = 32;
 
 /// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// A write was applied.
@@ -106,7 +106,7 @@ pub enum Value {
 }
 
 /// The state that results from applying a log prefix.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Snapshot {
     /// The index of the last entry that the snapshot covers.
     pub last_included_index: u64,
@@ -124,7 +124,7 @@ pub struct Snapshot {
 /// snapshot holds a copy.
 ///
 /// Chunk boundaries depend only on indexes, so logs with the same entries compare equal.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Log {
     /// The index and term of the last entry covered by the snapshot, or zeros without one.
     snapshot: (u64, u64),

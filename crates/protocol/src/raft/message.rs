@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::log::{Entry, LogOperation, Snapshot, Value};
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {
@@ -173,7 +173,7 @@ pub enum Timer {
 
 /// A command from the workload or the user. One submitted to a server instead of a client is a *direct
 /// command*, which has no session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Sets a key.
@@ -212,7 +212,7 @@ pub enum Command {
 }
 
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied, with this result.

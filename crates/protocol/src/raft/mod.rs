@@ -70,7 +70,7 @@ rules! {
 }
 
 /// The strategy for serving reads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ReadMode {
     /// Reads go through the log, like writes.
@@ -83,7 +83,7 @@ pub enum ReadMode {
 }
 
 /// The mechanism for membership changes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum MembershipMode {
     /// Membership is fixed.
@@ -184,7 +184,7 @@ impl Params {
 }
 
 /// The durable state: a server's "Persistent state" of Figure 2, or a client's serial number.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Stable {
     /// The latest term the server has seen.
     pub current_term: u64,
@@ -199,7 +199,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Raft node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[expect(clippy::large_enum_variant, reason = "a world has few nodes, and most are servers")]
 pub enum Raft {

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::Rule;
 
 /// The reason for denying a vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum VoteDenialReason {
     /// The candidate's term is out of date.
@@ -20,7 +20,7 @@ pub enum VoteDenialReason {
 }
 
 /// A trace event of a Raft node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// The server timed out and started an election.
     #[note(cites(Candidates1, Followers2, RandomTimeout))]

@@ -24,7 +24,7 @@ use super::{NodeEffects, Raft, ReadMode, Rule, Stable};
 const COMMAND_TIMEOUT_FACTOR: u64 = 5;
 
 /// The role of a server (§5.1).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
     /// Responds to leaders and candidates.
@@ -39,7 +39,7 @@ pub enum Role {
 }
 
 /// A server's state (Figure 2, "State").
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
     /// The current role.
     pub role: Role,

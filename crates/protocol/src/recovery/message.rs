@@ -5,7 +5,7 @@ use faultscope_core::collections::VecMap;
 use serde::Serialize;
 
 /// A client's request to a branch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 #[expect(
     missing_docs,
@@ -33,7 +33,7 @@ impl Order {
 }
 
 /// A branch's summary of its checkpoint.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct CheckpointReport {
     /// The incarnation of each branch as known to the reporter. Reports that disagree do not form a
     /// consistent cut.
@@ -47,7 +47,7 @@ pub struct CheckpointReport {
 
 /// A message between clients and branches. `life` is the sender's incarnation, and `total` the cumulative
 /// amount on the channel.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the enum and variant docs cover the fields")]
 pub enum Message {
     /// A client's order and its order number.
@@ -87,7 +87,7 @@ pub enum Timer {
 }
 
 /// The result of an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Reply {

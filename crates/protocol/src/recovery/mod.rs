@@ -51,7 +51,7 @@ rules! {
 }
 
 /// The checkpointing protocol.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CheckpointMethod {
     /// Coordinated in two phases, between which no application messages are sent.
@@ -85,7 +85,7 @@ impl Params {
 }
 
 /// Durable state. Branches and clients use only their own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Branch: checkpoints, log and rollback metadata.
     pub saved: BranchStorage,
@@ -96,8 +96,7 @@ pub struct Stable {
 }
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum RecoveryNode {
     /// A branch, which holds an account.
     Branch(Box<BankBranch>),

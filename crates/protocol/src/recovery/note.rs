@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::Rule;
 
 /// An event reported by a branch.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
     /// The branch took an independent checkpoint.

@@ -29,7 +29,7 @@ impl Serialize for Write {
 }
 
 /// A log record, which holds a client's write or marks the start of an epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Record {
     /// The epoch in which a primary appended the record.
     pub epoch: u32,
@@ -47,7 +47,7 @@ pub struct Position {
 }
 
 /// A server's log: its records, keyed by LSN. Clones share storage.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
 pub struct Log(PersistentMap<u64, Record>);
 

@@ -55,7 +55,7 @@ rules! {
 }
 
 /// The point at which a standby confirms a write.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ConfirmLevel {
     /// The write is on the standby's disk.
@@ -68,7 +68,7 @@ pub enum ConfirmLevel {
 }
 
 /// The method of transferring records to standbys.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicationMode {
     /// The primary streams each record as it is appended.
@@ -123,7 +123,7 @@ impl Params {
 }
 
 /// The durable state of a node. Each role uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The highest epoch seen; 0 on an empty disk.
     pub epoch: u32,
@@ -136,8 +136,7 @@ pub struct Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Replication {
     /// A data server: the primary or a standby.
     Server(Server),

@@ -7,7 +7,7 @@ use super::Rule;
 use super::log::{Position, Write};
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A primary acknowledged a write.
     #[note(decision, cites(ConfirmLevel, FlushFirst))]

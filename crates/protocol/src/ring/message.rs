@@ -21,7 +21,7 @@ pub struct Version {
 }
 
 /// A value with its version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Item {
     /// The version, which decides between two copies of a key.
     pub stamp: Version,
@@ -38,7 +38,7 @@ impl Item {
 
 /// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
 /// request and makes sure that both sides get the newer view.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Reads a key from one replica.
     Get {
@@ -169,7 +169,7 @@ pub enum Timer {
 }
 
 /// A client operation or an operator's membership command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes a client read a key.
     Get {
@@ -196,7 +196,7 @@ pub enum Command {
 }
 
 /// The reason a command was rejected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RejectReason {
     /// The command was sent to the wrong role. Clients accept reads and writes, servers accept `Join` and
@@ -217,7 +217,7 @@ pub enum RejectReason {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The read found a value.
     #[reply(ok)]
@@ -265,7 +265,7 @@ pub enum Reply {
 }
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A node adopted a new view.
     #[note(cites(NewerView, DistinctNodes))]

@@ -63,7 +63,6 @@ use faultscope_core::{Effects, Input, NodeConfig, NodeId, Protocol, params, rule
 pub use message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
 pub use names::{FIRST_NAMED_KEY, KEY_NAMES, key_name};
 use placement::{Algorithm, Placement, PlacementScheme, Proxy};
-use serde::Serialize;
 pub use store::coordinator::ViewCoordinator;
 pub use store::{Items, OutgoingTransfer, Store};
 pub use view::{
@@ -105,10 +104,8 @@ params! {
         /// The number of preloaded keys; at most [`Params::MAX_KEYS`].
         keys: u32 = 2_000,
         /// Whether the preloaded keys have words as names instead of being numbered from 0.
-        #[serde(skip)]
         named_keys: bool = false,
         /// Whether servers are hashed by a host name such as `cache-2` instead of their ID.
-        #[serde(skip)]
         named_servers: bool = false,
         /// The number of keys per `Transfer` message, at least 1.
         batch_keys: u32 = 8,
@@ -125,7 +122,6 @@ params! {
     }
     non_const {
         /// A cache of the initial view, shared by all nodes. Not a setting.
-        #[serde(skip)]
         initial_view: InitialViewCache = InitialViewCache::default(),
     }
 }
@@ -195,7 +191,7 @@ impl Params {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ring {
     /// A storage node. The first one is also the coordinator.
     Store(Store),
@@ -204,7 +200,7 @@ pub enum Ring {
 }
 
 /// The durable state of a node, which is empty on first boot.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// A storage node's durable state, or `None` for a client or before the first write.
     pub store: Option<StableStore>,
@@ -213,7 +209,7 @@ pub struct Stable {
 }
 
 /// The durable state of a storage node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StableStore {
     /// The current view.
     pub view: Arc<View>,
@@ -224,7 +220,7 @@ pub struct StableStore {
 }
 
 /// The durable state of a client.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct StableClient {
     /// The boot count, which keeps request IDs unique across restarts.
     pub boots: u64,
@@ -301,7 +297,7 @@ pub fn newest_view<'a>(nodes: impl IntoIterator<Item = &'a Ring>) -> Option<&'a 
 }
 
 /// The progress of the current key migration.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct MigrationProgress {
     /// The number of key copies required.
     pub total: u32,

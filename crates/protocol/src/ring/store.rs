@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet, sort_by_key};
 use faultscope_core::{Effects, Input, NodeConfig, NodeId};
-use serde::Serialize;
 
 use self::coordinator::ViewCoordinator;
 use super::message::{Command, Item, Message, Note, RejectReason, Reply, Timer, Version};
@@ -19,7 +18,7 @@ type NodeEffects<'a> = Effects<'a, Ring>;
 pub type Items = PersistentMap<u32, Item>;
 
 /// The volatile state of a storage node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
     pub(super) view: Arc<View>,
     items: Items,
@@ -31,7 +30,7 @@ pub struct Store {
 }
 
 /// A batched key transfer to one recipient.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OutgoingTransfer {
     keys: Arc<[u32]>,
     acknowledged: u32,
@@ -61,7 +60,7 @@ impl OutgoingTransfer {
 }
 
 /// A write coordinated by this node that is awaiting replica acknowledgements.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct PendingWrite {
     request: u64,
     key: u32,
@@ -70,7 +69,7 @@ struct PendingWrite {
 }
 
 /// This node's pending request to join or leave.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct PendingChange {
     /// The command to reply to, or `None` for a scheduled change.
     op: Option<u64>,

@@ -1,7 +1,6 @@
 //! Membership views: the members, the pending change and the resulting key placement.
 
 use std::borrow::Cow;
-use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -16,7 +15,7 @@ use super::placement::{Algorithm, MovedKey, Placement, PlacementScheme, Proxy, V
 use super::{Params, Rule};
 
 /// The type of a membership change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ChangeKind {
     /// A new node takes over key ranges from the members.
@@ -29,7 +28,7 @@ pub enum ChangeKind {
 
 /// The phase of a membership change. Members are at most one phase apart, because the coordinator starts a
 /// phase only after all have acknowledged the previous one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Keys are copied. Reads go to the old replicas, writes to old and new ones (pending ranges).
@@ -41,7 +40,7 @@ pub enum Phase {
 }
 
 /// A membership change in progress.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct MembershipChange {
     /// The type of change.
     pub kind: ChangeKind,
@@ -55,7 +54,7 @@ pub struct MembershipChange {
 ///
 /// Comparison, hashing and formatting use only the version and membership. The lookup tables are derived from
 /// those and the run's [`Params`].
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct View {
     version: u64,
     #[serde(flatten)]
@@ -66,7 +65,7 @@ pub struct View {
 
 /// A cache of a run's initial view, which costs more to build than thousands of steps. A clone starts empty,
 /// since the parameters that the view derives from may then change.
-#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct InitialViewCache(CachedValue<OnceLock<Arc<View>>>);
 
 impl Clone for InitialViewCache {
@@ -76,7 +75,7 @@ impl Clone for InitialViewCache {
 }
 
 /// The part of a view that the coordinator decides.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Membership {
     /// The members before the pending change, in join order.
     pub members: Vec<NodeId>,
@@ -96,7 +95,7 @@ pub struct Membership {
 ///
 /// Empty if the algorithm has no slots or the initial assignment still applies. An empty table does not
 /// affect a run's fingerprint.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct SlotTable(Vec<(u64, NodeId)>);
 
 impl SlotTable {
@@ -148,7 +147,7 @@ struct PlacementTables {
 }
 
 /// One key copy required by a membership change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct KeyTransfer {
     /// The key to copy.
     pub key: u32,
@@ -439,18 +438,6 @@ impl<T> PartialEq for CachedValue<T> {
 }
 
 impl<T> Eq for CachedValue<T> {}
-
-impl<T> PartialOrd for CachedValue<T> {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl<T> Ord for CachedValue<T> {
-    fn cmp(&self, _: &Self) -> Ordering {
-        Ordering::Equal
-    }
-}
 
 impl<T> Hash for CachedValue<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}

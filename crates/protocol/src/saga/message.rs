@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::Order;
 
 /// An action requested of a service for an order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StepAction {
     /// Run a saga step as a local transaction that commits immediately.
@@ -56,7 +56,7 @@ impl StepAction {
 }
 
 /// The state of an order's step at one service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// The resources are reserved.
@@ -68,7 +68,7 @@ pub enum State {
 }
 
 /// A service's response to an action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StepResult {
     /// The action succeeded.
@@ -80,7 +80,7 @@ pub enum StepResult {
 }
 
 /// A message between clients, the order service and the services that run an order's steps.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are self-explanatory")]
 pub enum Message {
     /// A client submits an order.
@@ -149,7 +149,7 @@ pub enum Timer {
 }
 
 /// A command from the workload or the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// A client books a trip.
@@ -171,7 +171,7 @@ pub enum Command {
 }
 
 /// The result of a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The order succeeded.

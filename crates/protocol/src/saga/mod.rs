@@ -74,7 +74,7 @@ rules! {
 }
 
 /// The way an order's steps are coordinated.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CoordinationStyle {
     /// The order service requests each step in turn.
@@ -163,8 +163,7 @@ impl Serialize for Order {
 
 /// The state machine of one node, by role. It doubles as the persistent state, and outgoing messages wait for
 /// its forced writes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Saga {
     /// The order service, which logs each order and its outcome.
     Orders(OrderService),

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{Order, Rule, StepAction};
 
 /// An observable protocol event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the variant docs cover the fields")]
 pub enum Note {
     /// The order service logged a new order.

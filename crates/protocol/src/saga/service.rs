@@ -2,7 +2,6 @@
 
 use faultscope_core::collections::{PersistentMap, VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
-use serde::Serialize;
 
 use super::message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 use super::note::Note;
@@ -12,7 +11,7 @@ use super::{CoordinationStyle, NodeEffects, ORDER_SERVICE, Order, PAYMENT, Rule,
 const ENTRIES_MAX: usize = 8;
 
 /// One debit or credit on a service's account.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct AccountEntry {
     /// The order that caused the change.
     pub order: Order,
@@ -21,7 +20,7 @@ pub struct AccountEntry {
 }
 
 /// An event in the outbox, resent until acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct OutboxEvent {
     /// The node that the event is sent to.
     pub to: NodeId,
@@ -30,7 +29,7 @@ pub struct OutboxEvent {
 }
 
 /// A service's state. Each change is persisted in one atomic write.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Service {
     /// The account balance.
     pub balance: i32,

@@ -432,7 +432,7 @@ impl Search {
 
 /// Enables symmetry reduction on the root state if it is sound.
 fn enable_symmetry(root: &mut State, run: &Run, bounds: &Bounds) -> Symmetry {
-    match root.permutations(&run.config().symmetry, bounds) {
+    match root.permutations(run.config().symmetry.as_ref(), bounds) {
         Ok(permutations) => {
             let count = permutations.count() as u32;
             root.set_permutations(Arc::new(permutations));

@@ -6,13 +6,13 @@ use faultscope_core::{Effects, Input, Message, NodeId, Protocol, Timer, Uninhabi
 use faultscope_sim::{DiskConfig, Latency, NetworkConfig, NodeSpec, SimConfig, TypedFactory};
 use serde::Serialize;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Message)]
 pub struct Heartbeat;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
 pub struct Tick;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     pub received: u64,
 }
@@ -65,6 +65,6 @@ pub fn config() -> SimConfig {
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }

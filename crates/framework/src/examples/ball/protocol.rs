@@ -5,7 +5,7 @@ use faultscope_core::{Effects, Input, Protocol, Uninhabited, params};
 use serde::Serialize;
 
 /// A player's state, which is also its durable state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Player {
     /// The sequence number of the last throw caught, used to discard duplicates.
     pub(super) caught: u64,
@@ -13,7 +13,7 @@ pub(super) struct Player {
     pub(super) has_ball: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub(super) enum Message {
     /// A throw, with its sequence number.
     Ball { number: u64 },
@@ -25,7 +25,7 @@ pub(super) enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Timer)]
 pub(super) struct Throw;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub(super) enum Note {
     Caught { number: u64 },
 }

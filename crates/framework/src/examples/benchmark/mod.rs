@@ -68,7 +68,7 @@ fn sim_config(nodes: u16, params: Params, latency_us: Range<u64>) -> SimConfig {
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 

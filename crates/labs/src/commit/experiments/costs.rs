@@ -335,7 +335,7 @@ fn run_config(variant: Variant, accounting: CostModel, n: u16, f: u16) -> SimCon
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: Vec::new(),
+        symmetry: None,
     }
 }
 

@@ -78,7 +78,7 @@ impl NewView {
 }
 
 /// How far a replica has got, from which its peers infer what it has missed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Status {
     /// The replica's view.
     pub view: u64,
@@ -91,7 +91,7 @@ pub struct Status {
 }
 
 /// A message between nodes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// A client's request, which a backup may have relayed.
     Request(Request),

@@ -45,7 +45,7 @@ type TimerCause = (u64, Option<Request>);
 const TIMERS: [Timer; 3] = [Timer::View, Timer::Retransmit, Timer::Tactics];
 
 /// The state of a node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum PbftNode {
     /// A client. All clients are loyal.
     Client(Client),

@@ -8,7 +8,7 @@ use super::params::Rule;
 use super::service::Sale;
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A replica made or accepted a proposal.
     #[note(name = "pre-prepared", cites(PrePrepare))]

@@ -20,7 +20,7 @@ rules! {
 }
 
 /// The kind of clock that timestamps events.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ClockKind {
     /// One counter.
@@ -34,7 +34,7 @@ pub enum ClockKind {
 }
 
 /// What a hybrid clock does with a timestamp that is more than the maximum offset ahead of its physical clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FuturePolicy {
     /// Adopts it.
@@ -46,7 +46,7 @@ pub enum FuturePolicy {
 }
 
 /// What a hybrid clock does when its counter would exceed the maximum.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OverflowPolicy {
     /// Adds a millisecond to the time and resets the counter.
@@ -56,8 +56,7 @@ pub enum OverflowPolicy {
 }
 
 /// The reason why a hybrid clock issued no timestamp.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ClockError {
     /// The timestamp would exceed the maximum offset.
     TooFarAhead {

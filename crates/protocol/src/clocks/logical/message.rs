@@ -7,7 +7,7 @@ use super::clock::Rule;
 use super::timestamp::Timestamp;
 
 /// A message between processes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// An application message, whose content does not matter to the clocks.
     Message {
@@ -22,7 +22,7 @@ pub enum Message {
 pub struct Timer;
 
 /// A request for an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Performs a local event.
@@ -35,7 +35,7 @@ pub enum Command {
 }
 
 /// The response to a [`Command`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The event happened.
@@ -50,7 +50,7 @@ pub enum Reply {
 }
 
 /// What a process does in an event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum EventKind {
     /// It involves no other process.
@@ -88,7 +88,7 @@ impl EventKind {
 }
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// An event happened.
     // Only a receipt establishes an order between the events of different processes.

@@ -16,7 +16,7 @@ faultscope_core::rules! {
 }
 
 /// A message between a client and the time server.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks for the time.
     TimeRequest {
@@ -45,7 +45,7 @@ pub enum Timer {
 }
 
 /// A command to a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Starts an exchange.
     Sync,
@@ -58,7 +58,7 @@ pub enum Command {
 }
 
 /// The immediate response to a command.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The request was sent, or the clock was set.
     #[reply(ok)]
@@ -69,7 +69,7 @@ pub enum Reply {
 }
 
 /// What a client does about an offset.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Correction {
     /// Changes the clock's rate until the offset is gone.
@@ -81,7 +81,7 @@ pub enum Correction {
 }
 
 /// The result of an exchange.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Measurement {
     /// The four timestamps.
     pub sample: Sample,
@@ -94,7 +94,7 @@ pub struct Measurement {
 }
 
 /// A client's trace event.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// An exchange has completed.
     #[note(name = "measured offset", cites(CompensateDelay, CorrectClock, MonotonicDuration))]

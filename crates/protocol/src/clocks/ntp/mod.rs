@@ -7,7 +7,6 @@ mod message;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Input, NodeId, Protocol, params};
-use serde::Serialize;
 
 pub use self::clock::{Clock, SLEW_PPM, Sample};
 pub use self::message::{Command, Correction, Measurement, Message, Note, Reply, Rule, Timer};
@@ -51,7 +50,7 @@ impl Params {
 }
 
 /// The time server or a client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct NtpNode {
     /// The node's clocks.
     pub clock: Clock,

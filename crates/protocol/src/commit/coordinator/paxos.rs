@@ -25,7 +25,7 @@ use crate::commit::stable_storage::{CoordinatorDisk, CoordinatorRecord, Stable};
 use crate::commit::{NodeEffects, Rule, acceptor_ids, coordinator_id, count_u32};
 
 /// An acceptor's state for one transaction. A single promise covers all of its instances.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct AcceptorSlot {
     /// The participants, one per Paxos instance.
     pub participants: VecSet<NodeId>,
@@ -38,7 +38,7 @@ pub struct AcceptorSlot {
 }
 
 /// A leader's state for one transaction.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ProposerState {
     /// The current ballot; 0 until the leader starts its own.
     pub ballot: Ballot,

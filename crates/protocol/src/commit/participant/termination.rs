@@ -28,7 +28,7 @@ use crate::commit::stable_storage::ParticipantRecord;
 use crate::commit::{NodeEffects, Rule, Variant, commit_message, coordinator_id, count_u32};
 
 /// An undecided node's response to an inquiry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct InquiryResponse {
     /// The transaction's state at that node.
     pub state: State,
@@ -37,7 +37,7 @@ pub struct InquiryResponse {
 }
 
 /// An uncertain participant's progress through the termination protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Termination {
     /// Responses to the latest inquiry from undecided nodes.
     pub reports: VecMap<NodeId, InquiryResponse>,

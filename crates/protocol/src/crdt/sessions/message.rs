@@ -26,7 +26,7 @@ pub enum Operation {
 }
 
 /// A message to or from a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks for all keys.
     Read {
@@ -107,7 +107,7 @@ pub enum Timer {
 }
 
 /// A command from the user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Makes a client read or write, after its earlier requests.
     Request {
@@ -128,7 +128,7 @@ pub enum Command {
 }
 
 /// The immediate response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The work has started or is queued.
     #[reply(ok)]
@@ -145,7 +145,7 @@ pub enum Reply {
 }
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A client started a read.
     ReadStarted {

@@ -19,7 +19,7 @@ pub enum AlertKind {
 pub type Alert = (AlertKind, NodeId);
 
 /// The outcome of one service's part of a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SpanStatus {
     /// The service and all its downstream calls responded.
@@ -34,7 +34,7 @@ pub enum SpanStatus {
 pub type Trace = Vec<(NodeId, SpanStatus)>;
 
 /// A message between services, the monitor, the notifier and the on-call engineer.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "`number` matches a response to its request")]
 pub enum Message {
     /// A call to the next service on a route.
@@ -86,7 +86,7 @@ pub enum Timer {
 }
 
 /// A command for a service or the monitor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Makes a service slower than its callers' timeout.
@@ -100,7 +100,7 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "lowercase")]
 pub enum Reply {
     /// The command was applied.

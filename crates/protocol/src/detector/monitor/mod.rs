@@ -56,7 +56,7 @@ rules! {
 }
 
 /// The strategy for locating the faulty service.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Localization {
     /// Performs no localisation.
@@ -101,7 +101,7 @@ params! {
 }
 
 /// Durable state: a boot counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// The number of times the node has booted.
     pub boot_count: u32,
@@ -111,8 +111,7 @@ pub struct Stable {
 const REQUEST_NUMBERS_PER_BOOT: u64 = 1_000_000;
 
 /// The state machine of a node, by role.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MonitoringNode {
     /// Scrapes metrics and evaluates alert rules.
     Monitor(Monitor),

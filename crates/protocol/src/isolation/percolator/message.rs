@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::params::Rule;
 
 /// An entry of the `lock` column.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Lock {
     /// The start timestamp of the transaction that holds the lock.
     pub start_ts: u64,
@@ -15,7 +15,7 @@ pub struct Lock {
 }
 
 /// What a row knows of a transaction that does not hold its lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum TransactionStatus {
     /// The row has its write record.
     Committed {
@@ -29,7 +29,7 @@ pub enum TransactionStatus {
 }
 
 /// How a transaction ended, as its client sees it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ending {
     /// It was read-only, and read both rows.
     Read,
@@ -46,7 +46,7 @@ pub enum Ending {
 }
 
 /// A request from a client, or its response. Each request to a row is atomic and may be repeated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Asks the oracle for a timestamp.
     GetTimestamp {
@@ -143,7 +143,7 @@ pub enum Timer {
 }
 
 /// A command to a client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 pub enum Command {
     /// Runs the next stage of its transfer, starting one if necessary.
     Next,
@@ -152,7 +152,7 @@ pub enum Command {
 }
 
 /// The immediate response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 pub enum Reply {
     /// The client has started the work.
     #[reply(ok)]
@@ -166,7 +166,7 @@ pub enum Reply {
 }
 
 /// A trace event.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A client has read both rows.
     SnapshotRead {

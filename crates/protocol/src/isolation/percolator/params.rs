@@ -1,7 +1,6 @@
 //! The nodes, initial data, rules and parameters.
 
 use faultscope_core::{NodeId, params};
-use serde::Serialize;
 
 faultscope_core::rules! {
     /// The rules of Percolator's reads, commits and lock clean-up.
@@ -28,7 +27,7 @@ pub const INITIAL_BALANCES: [u64; 2] = [10, 2];
 pub const INITIAL_COMMIT_TS: u64 = 6;
 
 /// A step of a transfer. A read-only transaction has only the first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
     /// Gets the start timestamp and reads both rows.
     Read,

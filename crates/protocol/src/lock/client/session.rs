@@ -24,7 +24,7 @@ pub const LOCK_ROOT: &str = "/lock";
 pub const HOLDER_PATH: &str = "/lock/holder";
 
 /// The client's current step in a lock recipe.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RecipeStep {
     /// Not waiting for the service.
@@ -51,7 +51,7 @@ pub enum RecipeStep {
 }
 
 /// A lock client's coordination session and recipe state.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockSession {
     /// The embedded coordination client.
     pub client: coordination::Client,

@@ -64,7 +64,7 @@ pub struct Vote {
 }
 
 /// The result of applying a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Value {
     /// The write took effect.
@@ -74,7 +74,7 @@ pub enum Value {
 }
 
 /// A Multi-Paxos message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Phase 1a: requests a promise for all slots from `from_slot` on.
     Prepare {
@@ -181,7 +181,7 @@ pub enum Timer {
 }
 
 /// The response to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// The command was applied, with this result.

@@ -28,7 +28,6 @@ pub use message::{Command, Entry, Message, Reply, Timer, Value, Vote, key_name};
 pub use note::Note;
 pub use proposer::{Phase, Proposer};
 pub use replica::LogReplica;
-use serde::Serialize;
 
 use super::{Backoff, Ballot, LEARNER, PROPOSER};
 
@@ -113,7 +112,7 @@ impl Params {
 }
 
 /// The durable state. Each role uses only its own fields.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
     /// Proposer: the highest round started.
     pub round: u32,
@@ -126,8 +125,7 @@ pub struct Stable {
 }
 
 /// The state machine of one Multi-Paxos node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MultiPaxosNode {
     /// A replica that can become leader.
     Proposer(Proposer),

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::{Ballot, Entry, Rule};
 
 /// A trace event of a Multi-Paxos node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 pub enum Note {
     /// A proposer started phase 1.
     #[note(cites(OnePhase1, Phase1a))]

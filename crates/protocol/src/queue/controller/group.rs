@@ -5,7 +5,6 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use serde::Serialize;
 
 use super::Controller;
 use crate::queue::message::{CorrelationId, Message, Timer};
@@ -13,7 +12,7 @@ use crate::queue::note::Note;
 use crate::queue::{CommitMode, NodeEffects, Params, Rule, TopicPartition};
 
 /// A member of the group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Member {
     /// The group epoch at which the member's assignment last changed.
     pub epoch: u32,
@@ -24,7 +23,7 @@ pub struct Member {
 }
 
 /// The coordinator's state for the consumer group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Group {
     /// The group epoch, incremented whenever an assignment changes.
     pub epoch: u32,

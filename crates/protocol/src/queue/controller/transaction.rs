@@ -15,7 +15,7 @@ use crate::queue::note::Note;
 use crate::queue::{NodeEffects, Rule, TopicPartition};
 
 /// The state of a producer's transaction.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransactionState {
     /// No transaction is open.
@@ -30,7 +30,7 @@ pub enum TransactionState {
 }
 
 /// The coordinator's record of a producer and its current transaction.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Transaction {
     /// The producer ID that the coordinator assigned.
     pub producer: u32,

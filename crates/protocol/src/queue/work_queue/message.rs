@@ -8,7 +8,7 @@ use super::Rule;
 
 /// A message to or from the broker. `stamp` is a message ID, `place` a queue position and `times` a delivery
 /// count.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
 #[expect(missing_docs, reason = "the fields are described on the enum")]
 pub enum Message {
     /// Enqueues a persistent message.
@@ -46,7 +46,7 @@ pub enum Timer {
 }
 
 /// A user command to a publisher.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Command)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Command)]
 #[serde(rename_all = "lowercase")]
 pub enum Command {
     /// Publishes messages with consecutive values.
@@ -59,7 +59,7 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Reply)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Reply)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// Every message was confirmed, or merely sent if confirms are disabled.
@@ -71,7 +71,7 @@ pub enum Reply {
 }
 
 /// A protocol event reported by a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Note)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Note)]
 #[expect(missing_docs, reason = "the fields match those of the messages")]
 pub enum Note {
     /// The broker restarted and recovered `count` messages from disk.

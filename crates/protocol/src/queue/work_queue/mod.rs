@@ -25,7 +25,6 @@ pub use broker::{Broker, Channel, QueuedMessage};
 use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Note, Reply, Timer};
 pub use publisher::Publisher;
-use serde::Serialize;
 pub use worker::Worker;
 
 /// The role of the broker in [`faultscope_core::NodeConfig::role`]: the first server.
@@ -72,8 +71,7 @@ params! {
 }
 
 /// The durable state of a node, by role. Publishers have none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Stable {
     /// An unwritten or wiped disk.
     #[default]
@@ -85,8 +83,7 @@ pub enum Stable {
 }
 
 /// The state machine of one node.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum WorkQueueNode {
     /// The server that holds the queue.
     Broker(Broker),

@@ -20,7 +20,7 @@ use crate::raft::note::Note;
 use crate::raft::{MembershipMode, NodeEffects, Rule};
 
 /// A requested membership change that the leader has not appended yet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct MembershipChange {
     /// The requester, or the server itself for a command that the user submitted directly.
     pub client: NodeId,

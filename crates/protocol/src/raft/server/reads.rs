@@ -16,7 +16,7 @@ use crate::raft::note::Note;
 use crate::raft::{NodeEffects, ReadMode, Rule};
 
 /// A read that the leader cannot serve yet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct PendingRead {
     /// The issuing client, or the server itself for a command that the user submitted directly.
     pub client: NodeId,
@@ -31,7 +31,7 @@ pub struct PendingRead {
 }
 
 /// The leader's state for ReadIndex and lease reads.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ReadState {
     /// The index of the first entry of the leader's term.
     pub first_own_index: u64,

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Effects, NodeId};
-use serde::Serialize;
 
 use super::Store;
 use crate::ring::message::{Message, Note, RejectReason, Reply, Timer};
@@ -15,7 +14,7 @@ use crate::ring::{Ring, Rule, coordinator_id};
 type NodeEffects<'a> = Effects<'a, Ring>;
 
 /// The coordinator's state, in addition to its view.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ViewCoordinator {
     queue: Vec<(ChangeKind, NodeId)>,
     acks: VecMap<NodeId, bool>,
