@@ -17,6 +17,7 @@ use sha2::{Digest, Sha256};
 use crate::content::FRAMES_FOLDER;
 use crate::dist::{self, single_file};
 use crate::labs::CliProfile;
+use crate::postprocess::first_frames;
 use crate::{licenses, workspace};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
