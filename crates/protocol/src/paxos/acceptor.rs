@@ -1,6 +1,7 @@
 //! The acceptor, which persists each promise and acceptance before it responds (§2.2).
 
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::ballot::{Ballot, Vote};
 use super::message::Message;
@@ -8,7 +9,7 @@ use super::note::Note;
 use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// An acceptor's state for one instance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct InstanceState {
     /// The highest promised ballot. Lower ballots are rejected.
     pub promised: Ballot,

@@ -3,6 +3,7 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::log::{Log, Position, Record, Write};
 use super::message::{Message, Reply, Timer};
@@ -22,7 +23,7 @@ pub struct LatestClientWrite {
 }
 
 /// The primary's view of a standby's progress.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct StandbyProgress {
     /// Whether the standby has responded in this epoch.
     pub is_known: bool,

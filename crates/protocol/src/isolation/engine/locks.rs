@@ -15,7 +15,7 @@ pub enum LockMode {
 }
 
 /// A lock that is held or requested.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Lock {
     /// The holder or requester.
     pub txn: TxnId,

@@ -36,7 +36,7 @@ pub struct Vote {
 }
 
 /// How far a proposal has got at one replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Stage {
     /// The replica is collecting prepares.
