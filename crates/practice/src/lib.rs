@@ -15,6 +15,7 @@ pub mod figure;
 mod link;
 mod marking;
 mod picture;
+pub mod prelude;
 mod question;
 mod rejection;
 mod simulation;

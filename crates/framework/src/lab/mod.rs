@@ -20,6 +20,7 @@ pub(crate) mod obligation;
 pub mod on_call_console;
 pub mod open_error;
 pub mod operation_cost;
+pub mod prelude;
 pub mod request_liveness;
 pub mod schema;
 mod settling;

@@ -2,16 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::impact::FailedRequests;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Command, HealthChecking, Note, Params, REGISTRY, Rule, SERVER,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{argument, command, setting, stall};

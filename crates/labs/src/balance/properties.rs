@@ -1,11 +1,10 @@
 //! Load balancing properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
     self, BALANCER, Balance, Balancer, HealthChecking, Message, Note, REGISTRY, SERVER, Status,
 };
-use faultscope_sim::{Action, ActiveFault, Observation, Property, Status as NodeStatus, StepKind};
+use faultscope_sim::Status as NodeStatus;
 
 use super::strings::{evidence, property, setting};
 use super::{Node, Step, World, query};

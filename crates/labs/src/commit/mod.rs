@@ -12,11 +12,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::schema::Preset;
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Rule, Variant as Protocol};
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, SYNCHRONOUS_ASSUMPTIONS};
 use self::experiments::costs;

@@ -2,15 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
 };
-use faultscope_sim::{InterchangeableNodes, ParseCommandError, Property, TypedFactory};
+use faultscope_sim::InterchangeableNodes;
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};

@@ -1,20 +1,12 @@
 //! The diagram and inspector fields of the coordination service. The diagram shows a queue of znodes with
 //! their watches and sessions, above the servers that store it.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{
     Client, ClientOperation, Message, OpResult, Role, Server, SessionId, SessionState, State, Znode,
 };
 use faultscope_protocol::lock::LockAttemptId;
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style};
 use faultscope_sim::{ArmedTimer, Node};
-use serde_json::{Value, json};
 
 use super::strings::{self, last_part};
 

@@ -1,12 +1,9 @@
 //! Failure detector properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{
     DetectionMethod, MAX_HEALTH_MULTIPLIER, Member, Message, Note, PeerStatus, margin_us,
 };
-use faultscope_sim::{Observation, Property, Status, StepKind};
 
 use super::query::{healthy_members, may_change_suspicions, suspected_or_faulty_peers};
 use super::strings::{evidence, property, setting, timer_name};

@@ -2,15 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
     Command, Election, PARENT_PATH, PARTICIPANT, Params, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
     Variant as Algorithm,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties;
 use super::strings::command::Parsed;

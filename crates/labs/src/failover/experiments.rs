@@ -1,16 +1,10 @@
 //! Failover experiments: recovery time (RTO), data at risk (RPO) and the latency of synchronous replication.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::lab::schema::{Preset, SettingKey, Settings, engine};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingKey;
 use faultscope_protocol::failover::{Note, Reply, SITES};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Action, NodeAction, Run};
+use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
 use super::model::FailoverModel;

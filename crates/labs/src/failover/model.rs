@@ -2,14 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::impact::{ImpactMeter, LostWrites};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::impact::LostWrites;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};

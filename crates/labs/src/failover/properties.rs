@@ -1,11 +1,8 @@
 //! Failover properties and outage timing, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentSet, VecMap, VecSet};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Note, Reply, Site, View};
 use faultscope_protocol::replication::Write;
-use faultscope_sim::{Observation, Property, StepKind};
 
 use super::query::{self, site_of};
 use super::strings::{evidence, property};

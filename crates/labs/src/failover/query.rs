@@ -1,9 +1,8 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, FailoverMilestones, Rule, SITES, Site, View};
 use faultscope_protocol::replication::Log;
-use faultscope_sim::Status;
 
 use super::{Node, World};
 

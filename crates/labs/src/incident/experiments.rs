@@ -1,14 +1,8 @@
 //! Incident experiments: availability by number of replicas, and the duration of each incident stage.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{Note, Params, Reply, Rule, Service};
-use faultscope_sim::{Action, KeyedRandom, NodeAction};
+use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

@@ -2,17 +2,12 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::impact::{FailedRequests, ImpactMeter};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::impact::FailedRequests;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER, BALANCER_ID, CONSOLE, Command, HOST, HostFault, IncidentNode, MACHINE_COUNT, MONITOR,
     MONITOR_ID, Note, OperatorAction, Params, Rule, hosts, machine_of,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{argument, command, setting, stall};

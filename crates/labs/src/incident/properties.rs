@@ -1,10 +1,7 @@
 //! Redundancy and self-healing properties, checked against the global state after every step.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{Command, HOST, MONITOR_ID, Note, OperatorAction, Service, machine_of};
-use faultscope_sim::{ActiveFault, Observation, Property, StepKind};
 
 use super::query::{host, responsive_replicas, running_hosts};
 use super::strings::{evidence, property, setting};

@@ -2,11 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabAssumptions, LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Command, Isolation, Level, Params, Rule, Scenario, Schedule};
-use faultscope_sim::{ParseCommandError, Property, PropertyId, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting};

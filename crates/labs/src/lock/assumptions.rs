@@ -1,12 +1,8 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Assumptions, CommandConstraint, Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::lock::{Fsync, Variant as LockKind};
-use faultscope_sim::{FaultKind, PropertyId};
 
 use super::model::LockModel;
 use super::properties;

@@ -1,14 +1,7 @@
 //! Experiments on lock handover after a crash and on clock skew, compared with measurements of real products.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{Lock, Note};
-use faultscope_sim::{Action, KeyedRandom};
 use strings::experiment;
 
 use super::{Node, Step, TTL, World, ZNODE};

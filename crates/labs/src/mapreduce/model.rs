@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabAssumptions, LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings, engine, with_presets};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Params, Rule, WORKER};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties;
 use super::strings::command::Parsed;

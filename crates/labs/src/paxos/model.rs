@@ -2,13 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
-use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};

@@ -18,9 +18,8 @@ mod strings;
 mod view;
 
 use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::schema::CommandSchema;
-use faultscope_framework::lab::{Lab, Variant, VariantInfo, VariantTraits};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::{VariantInfo, VariantTraits};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::{ChallengeModel, handler_call, parse, probe};

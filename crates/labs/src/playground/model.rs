@@ -2,14 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::ClusterSpec;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall, Probe};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::Program;
-use faultscope_sim::{ClientWorkload, ParseCommandError, Property, SERVICE_ROLE, StepKind, TypedFactory};
+use faultscope_sim::{ClientWorkload, SERVICE_ROLE};
 
 use super::properties::gossip_glomers::is_maelstrom;
 use super::protocol::client::{KEY_LIFETIME_US, MAX_VALUE};

@@ -1,17 +1,9 @@
 //! Experiments that reproduce measurements of real queues: redelivery after a worker crash, durability across
 //! a broker restart, and reordering after a rejected record.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Message, Note, Stable};
 use faultscope_protocol::queue::{RecordId, TopicPartition};
-use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

@@ -12,10 +12,8 @@ mod strings;
 mod view;
 mod work_queue;
 
-use faultscope_framework::lab::{Lab, Variant};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Queue, Rule};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{
     ANY_CRASHES, FLUSHED_CONSTRAINTS, ONE_CRASH_AT_A_TIME, REPLICATED_CONSTRAINTS, TRANSACTIONAL_CONSTRAINTS,

@@ -2,16 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::impact::ImpactMeter;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings, engine, with_presets};
-use faultscope_framework::lab::{ClusterSpec, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::queue::{
     BROKER, CONSUMER, CONTROLLER, Command, MAX_POLL_RECORDS, PRODUCER, Params, Queue, Rule,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties::{self, impact};
 use super::strings::command::Parsed;

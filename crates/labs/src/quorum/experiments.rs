@@ -1,15 +1,10 @@
 //! Reproduces "Probabilistically Bounded Staleness": how long after a write a read may still miss it.
 
-use faultscope_core::{NodeId, Outcome, Reply as _};
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Setting, Settings, engine};
-use faultscope_framework::without;
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Reply, Rule};
-use faultscope_sim::{Action, Latency, LatencyDistribution, LinkSelector, Run};
+use faultscope_sim::{LatencyDistribution, LinkSelector};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

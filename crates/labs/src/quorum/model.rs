@@ -2,12 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Quorum, Rule};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties::{self, ConsistencyGuarantee};
 use super::strings::command::Parsed;

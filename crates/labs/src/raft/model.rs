@@ -2,13 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
-use faultscope_sim::{InterchangeableNodes, ParseCommandError, Property, TypedFactory};
+use faultscope_sim::InterchangeableNodes;
 
 use super::World;
 use super::properties::{self, stall_reason};

@@ -1,15 +1,7 @@
 //! Checkpointing experiments: the latency added by output commit, and the optimal checkpoint interval.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Note};
-use faultscope_sim::{Action, KeyedRandom, StepKind};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

@@ -2,12 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
-use faultscope_framework::lab::{ClusterSpec, ConservedQuantity};
+use faultscope_framework::lab::ConservedQuantity;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::query::{branch, recoverable_account, storage};
 use super::strings::command::Parsed;

@@ -2,17 +2,11 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::config_builder::parse_settings;
-use faultscope_framework::lab::experiment::ProductPreset;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::model::{LabModel, TypedCluster, VariantRow};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, Params, Ring, Rule};
-use faultscope_sim::{ClientWorkload, MakeCommand, ParseCommandError, Property, TypedFactory};
+use faultscope_sim::{ClientWorkload, MakeCommand};
 
 use super::properties;
 use super::query::{has_load_bound, has_ring};

@@ -1,12 +1,7 @@
 //! An experiment comparing the client latency of the coordination styles.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::engine;
-use faultscope_sim::{Action, StepKind};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use strings::{experiment, setting};
 
 use super::VARIANTS;

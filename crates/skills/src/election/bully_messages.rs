@@ -1,11 +1,7 @@
 //! How many messages a bully election sends (Garcia-Molina, 1982, in its textbook form).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Answer, Figure, Generator, Question, Rejection, Skill, Text, require, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::election::{Message, Note};
-use faultscope_sim::Action;
 
 use super::{ELECTION_US, LATENCY_US, boot, strings};
 

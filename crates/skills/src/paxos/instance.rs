@@ -1,11 +1,7 @@
 //! Steers one instance of Paxos through ballots that reach only some acceptors.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Table, Tint};
-use faultscope_practice::{Figure, Generator, OrReject, Rejection, Simulation, text};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, Paxos, Vote};
-use faultscope_sim::Action;
 
 use super::strings;
 

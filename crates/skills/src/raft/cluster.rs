@@ -1,10 +1,7 @@
 //! Steers five servers through elections and partial replication.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::{Generator, OrReject, Rejection, Simulation, require};
+use faultscope_practice::prelude::*;
 use faultscope_protocol::raft::{Note, Raft, Server};
-use faultscope_sim::Action;
 
 use super::last_entry;
 

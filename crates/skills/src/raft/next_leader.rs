@@ -1,13 +1,6 @@
 //! Which servers can win the next election (§5.4.1).
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_practice::figure::{Item, Part, Tint};
-use faultscope_practice::{
-    Answer, Choice, Figure, Generator, Question, Rejection, Replay, Skill, require, text,
-};
-use faultscope_scene::HitTarget;
-use faultscope_sim::Action;
+use faultscope_practice::prelude::*;
 
 use super::cluster::{Cluster, MAJORITY, SERVERS, shuffled_servers};
 use super::{last_entry, log_row, log_table, strings};

@@ -1,14 +1,7 @@
 //! The cost of a faulty server that passes health checks because it fails fast or flaps.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::at;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Message;
-use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::{experiment, setting};
 
 use super::products::{FLAPPING, HAPROXY, HAPROXY_LEASTCONN, NGINX_LEAST_CONN, run_from_preset};

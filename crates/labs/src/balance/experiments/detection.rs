@@ -1,14 +1,7 @@
 //! The time to detect a faulty server, by kind of fault and kind of health check.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::at;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction};
 use strings::{experiment, setting};
 
 use super::bad_server::flapping_run;

@@ -7,17 +7,8 @@ mod new_server;
 mod outage;
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample,
-    TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Backend, Balance, HealthChecking, Message, pick};
-use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::{experiment, setting};
 
 use self::products::{HAPROXY, NGINX, REDISPATCH, run_from_preset};

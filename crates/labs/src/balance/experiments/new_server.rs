@@ -1,14 +1,7 @@
 //! The burst of consecutive requests that a recovered server receives.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::at;
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::Note;
-use faultscope_sim::{Action, KeyedRandom};
 use strings::{experiment, setting};
 
 use super::products::{HAPROXY, HAPROXY_LEASTCONN, SLOWSTART, run_from_preset};

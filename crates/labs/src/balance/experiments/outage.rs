@@ -1,14 +1,7 @@
 //! Outages in which nginx has ejected every server although all are healthy.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::at;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Note, Status};
-use faultscope_sim::{Action, KeyedRandom, ScheduledAction};
 use strings::experiment;
 
 use super::products::{NGINX, run_from_preset};

@@ -1,7 +1,6 @@
 //! The summary of each node for the space-time diagram, the inspector and screen readers.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balancer, Server};
 
 use crate::balance::{Node, World, query, strings};

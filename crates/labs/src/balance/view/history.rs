@@ -1,10 +1,8 @@
 //! The history that the diagram needs: throughput and latency over time, recent picks, and retries.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
 use faultscope_framework::lab::diagram::RecentOutcomes;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balance, Message, Note, Status};
-use faultscope_sim::{History, StepKind};
 
 use crate::balance::{Step, World};
 

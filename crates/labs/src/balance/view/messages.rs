@@ -1,10 +1,8 @@
 //! The presentation of messages. Under load, requests are a background stream of dots, and the foreground is what
 //! changes the balancer's view of a server: deciding health checks, a changed list, or a slow request.
 
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Balance, HealthChecking, Message, Status};
-use faultscope_sim::InFlight;
 
 use super::{FIRST_ATTEMPT, RETRY, SLOW};
 use crate::balance::{Node, World, query, strings};

@@ -11,20 +11,11 @@ mod messages;
 mod proxy;
 mod server;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chart, Diagram, MessageStyle, NodeShape, Series, TimeAxis, Tint, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{BALANCER, Backend, Balance, Balancer, Message, REGISTRY, SERVER};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
-use faultscope_sim::{InFlight, Status as NodeStatus};
-use serde_json::{Map, Value};
+use faultscope_sim::Status as NodeStatus;
 
 use self::appearance::{balancer_appearance, counted, server_appearance};
 use self::history::{BalanceHistory, MAX_SPAN_US};

@@ -2,15 +2,10 @@
 
 use std::ops::Range;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chip, Diagram, NodeShape, Tint, Vote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
     BALANCER, BREAKER_THRESHOLD_PERCENT, Backend, Balance, Balancer, Breaker, HealthChecking, Params,
 };
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use crate::balance::{Node, query, strings};
 

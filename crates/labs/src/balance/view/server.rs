@@ -1,10 +1,7 @@
 //! The servers, each with its queue and workers.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Backend, Balance, Job};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
 
 use super::history::BalanceHistory;

@@ -3,11 +3,8 @@
 //! The protocol's messages have no content. A message gets its text from what its sender had delivered, so an answer
 //! always depends causally on its question.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PushBounded;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Note, Process};
-use faultscope_sim::History;
 
 use crate::broadcast::query::{Causality, Delivery, process_index};
 use crate::broadcast::{MAX_PROCESSES, Step, World, strings};

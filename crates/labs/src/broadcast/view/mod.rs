@@ -8,17 +8,8 @@ mod layout;
 mod phone;
 mod queue;
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{Dependency, Message, Order, Process, SEQUENCER};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{Action, InFlight};
 
 use self::history::Chat;
 use self::layout::Layout;

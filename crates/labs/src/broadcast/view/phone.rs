@@ -1,13 +1,7 @@
 //! A phone's screen, which shows the messages that its process has delivered.
 
-use faultscope_framework::lab::diagram::{
-    ChipState, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{BroadcastId, Order, SEQUENCER};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Segment, Style, TextStyle};
-use faultscope_sim::Status;
 
 use super::history::{Bubble, Chat, Content};
 use super::label;

@@ -1,10 +1,7 @@
 //! A process's hold-back queue, in which each message names what it waits for.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::HoldBackQueue;
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::history::Chat;
 use super::label;

@@ -2,12 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Command, Params, PbftNode, PeerTactic, Rule};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties;
 use super::strings::command::Parsed;

@@ -1,11 +1,8 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::engine::LATENCY_US;
-use faultscope_framework::lab::schema::{Setting, Settings};
 use faultscope_protocol::byzantine::two_generals::{General, Params, Rule};
-use faultscope_sim::{Property, TypedFactory};
 
 use super::properties;
 use super::strings::setting;

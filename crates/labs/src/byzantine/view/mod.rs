@@ -8,17 +8,8 @@ mod situation;
 mod triangle;
 mod verdict;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{General, Message};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value, json};
 
 use self::history::Attempts;
 use self::situation::Situation;

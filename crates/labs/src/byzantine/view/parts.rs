@@ -1,12 +1,7 @@
 //! What both layouts draw: orders, a lieutenant's values and decision, and a traitor's switches.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
-use faultscope_scene::{ColorToken, Icon, Rect, Style, TextStyle};
-use faultscope_sim::Action;
 
 use super::situation::Situation;
 use crate::byzantine::strings;

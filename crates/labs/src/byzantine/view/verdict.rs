@@ -1,10 +1,7 @@
 //! The result of the latest instance, its explanation, and the table of the user's attempts.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Order};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 
 use super::history::{Attempts, combination};
 use super::parts;

@@ -1,10 +1,7 @@
 //! The model: settings and cluster.
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::commit_wait::{Rule, Server};
-use faultscope_sim::{Property, TypedFactory};
 
 use super::properties;
 use super::strings::setting;

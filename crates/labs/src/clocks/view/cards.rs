@@ -1,9 +1,7 @@
 //! The cards below the timelines, which compare two events and explain the timestamp of a receipt.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Comparison, Params, Rule, Timestamp, Vector};
-use faultscope_scene::{ColorToken, Rect, Style, TextStyle};
 
 use super::focus::{Focus, is_violation};
 use super::history::Entry;

@@ -1,12 +1,8 @@
 //! Hotspots that select events, add events and send messages.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, Vector};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::{Action, Latency, LinkSelector, Status};
+use faultscope_sim::LinkSelector;
 
 use super::focus::EVENTS;
 use super::history::{Entry, EventHistory};

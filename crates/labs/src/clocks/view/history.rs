@@ -1,9 +1,7 @@
 //! The latest events of a run.
 
-use faultscope_core::collections::PushBounded;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{MAX_PROCESSES, Note, Process, Timestamp, Vector, process_index};
-use faultscope_sim::{Action, History, StepKind};
 
 use crate::clocks::query::{Causality, Event};
 use crate::clocks::{Step, World, strings};

@@ -3,10 +3,8 @@
 //! Events keep their order in time, but are spaced by the size of their timestamps, so neither a burst nor a pause
 //! hides any. An offset is a distance in pixels along the timelines.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Lanes, font};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{Timestamp, Vector, process_index};
-use faultscope_scene::{Point, Rect};
 
 use super::history::Entry;
 use super::stamp::{scalar, vector_width};

@@ -10,18 +10,9 @@ mod regions;
 mod stamp;
 mod timelines;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings};
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::clocks::logical::{ClockKind, Process, Rule};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::Action;
-use serde_json::{Map, Value};
 
 use self::focus::Focus;
 use self::history::EventHistory;

@@ -1,9 +1,6 @@
 //! The past and future of the selected event, and the region that is concurrent with it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_scene::{ColorToken, Point, Rect, Style};
+use faultscope_framework::lab::prelude::*;
 
 use super::layout::{Layout, Placed};
 use crate::clocks::strings;

@@ -1,9 +1,7 @@
 //! The processes' timelines, with their events and messages.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{EventKind, process_index};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::focus::{Focus, is_violation};
 use super::layout::{Layout, Placed};

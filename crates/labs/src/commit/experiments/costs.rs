@@ -14,18 +14,13 @@
 use std::io::Write;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecMap;
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
-use faultscope_framework::lab::config_builder::at;
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, BeginRecipient, COORDINATOR, Command, Commit, Decision, Message, PARTICIPANT, Params,
     TransactionId, TransferPart, Variant,
 };
-use faultscope_sim::{
-    Action, DiskConfig, Latency, LatencyDistribution, NetworkConfig, NodeSpec, ParseCommandError, Run,
-    ScheduledAction, SimConfig, SimState, StepKind, TypedFactory,
-};
+use faultscope_sim::{DiskConfig, LatencyDistribution, NetworkConfig, NodeSpec, SimConfig, SimState};
 use serde::Serialize;
 
 use crate::commit::strings::COSTS;

@@ -2,11 +2,7 @@
 
 pub(super) mod costs;
 
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use strings::{experiment, setting};
 
 use self::costs::{CostLine, costs};

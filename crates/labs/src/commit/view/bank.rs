@@ -1,10 +1,7 @@
 //! A bank: its money, its locks and pending change, and its vote or decision.
 
-use faultscope_framework::lab::appearance::Outline;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Commit, Decision};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::MONEY;
 use super::history::Transfer;

@@ -1,15 +1,10 @@
 //! The box of a coordinator or acceptor: the votes that it holds and its decision.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, sort};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, Vote as TallyVote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::diagram::Vote as TallyVote;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, Commit, CoordinatorRecord, Decision, Phase, Stable, State, TransactionId, Variant, Vote,
 };
-use faultscope_scene::{ColorToken, Icon, Rect};
 
 use super::history::Transfer;
 use crate::commit::Node;

@@ -6,12 +6,12 @@
 //! received from the coordinator is not forced, so a crash can revert it to `prepared`, after which the
 //! participant inquires again.
 
-use faultscope_core::{NodeId, collections};
+use faultscope_core::collections;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     self, AcceptorSlot, Client, Commit, Coordinator, CoordinatorTransaction, Params, Participant, Stable,
     TransactionId, Vote,
 };
-use serde_json::{Map, Value, json};
 
 use crate::commit::Node;
 use crate::commit::query::{self, EntryKind};

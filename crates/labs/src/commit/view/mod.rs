@@ -7,22 +7,12 @@ mod fields;
 mod history;
 mod money;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::units::format_time;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
     TransactionId, Variant, Vote,
 };
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value};
 
 use self::history::{Transfer, TransferHistory, followed_client};
 use self::money::Money;

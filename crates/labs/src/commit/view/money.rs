@@ -1,10 +1,7 @@
 //! The money in all banks: the scale of their coins and their total.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{Decision, PARTICIPANT};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
 
 use super::history::TransferHistory;
 use crate::commit::strings::{self, dollars, setting};

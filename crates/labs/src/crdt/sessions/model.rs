@@ -2,13 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Operation, Params, REPLICAS, Rule, Sessions,
 };
-use faultscope_sim::{ParseCommandError, Property, PropertyId, TypedFactory};
 
 use super::properties;
 use super::strings::command::Parsed;

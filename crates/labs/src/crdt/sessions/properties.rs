@@ -1,10 +1,7 @@
 //! The monitors of the four session guarantees, freshness and termination. They trust no vector that a client sends.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PushBounded;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Key, Note, REPLICAS, Versions};
-use faultscope_sim::{Action, Observation, Property};
 
 use super::{Step, World, query};
 use crate::crdt::strings::{evidence, property};

@@ -1,14 +1,8 @@
 //! The controls below the diagram, and the toggles within it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Settings};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 use faultscope_protocol::crdt::{DataType, Kind, Message, REPLICAS, Rule};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use crate::crdt::World;

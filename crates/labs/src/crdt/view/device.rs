@@ -3,15 +3,11 @@
 //! For a set, the selection is the device that is choosing an item to add. For text, it holds each device's cursor as
 //! the tag of the character on its right, so that the cursor keeps its place when the text changes.
 
-use faultscope_core::{Command as _, NodeId};
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_core::Command as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Command, Data, Item, Kind, MAX_TEXT_LENGTH, Rule, State, Text, WINDOW,
 };
-use faultscope_scene::{Anchor, ColorToken, Rect, Style, TextStyle};
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use super::label::short_command;

@@ -1,10 +1,8 @@
 //! Short labels of edits, values and messages.
 
-use faultscope_core::{Message as _, NodeId};
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_core::Message as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Command, Data, Message, Tag, TaggedSet};
-use faultscope_sim::InFlight;
 
 use crate::crdt::query::replica_index;
 use crate::crdt::{Node, World, strings};

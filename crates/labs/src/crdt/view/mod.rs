@@ -10,15 +10,8 @@ mod layout;
 mod stored;
 mod verdict;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Kind, Message, REPLICAS, Replica};
-use faultscope_scene::{ColorToken, Rect, Style};
-use faultscope_sim::InFlight;
 
 use self::frame::Frame;
 use self::history::Edits;

@@ -1,12 +1,9 @@
 //! What a replica stores behind its value: tags, tombstones, counts and timestamps.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Character, Data, DataType, Item, POSITION_SCALE, REPLICAS, Rule, State, Tag, Timestamp, VersionVector,
 };
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style, TextStyle};
 
 use super::frame::Frame;
 use super::label::short_command;

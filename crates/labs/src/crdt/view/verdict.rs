@@ -1,12 +1,9 @@
 //! Whether the replicas agree, and a preview of their merge.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{
     Command, Data, Item, Kind, REPLICAS, Replica, Rule, State, Tag, VersionVector,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style, TextStyle};
 
 use super::frame::Frame;
 use super::stored;

@@ -2,17 +2,9 @@
 
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message, Note, Rule};
-use faultscope_sim::{Action, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::Step;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

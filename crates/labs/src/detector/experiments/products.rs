@@ -1,18 +1,12 @@
 //! Experiments that compare measurements of serf, Prometheus and Alertmanager with simulations of their
 //! settings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Alert, AlertKind, Message, MonitoringNode, Note as MonitorNote,
 };
 use faultscope_protocol::detector::{Member, Note};
-use faultscope_sim::{Action, KeyedRandom, ScheduledAction, Step, TypedStep};
+use faultscope_sim::Step;
 
 use super::strings::{self, experiment, setting};
 use super::{SECOND_US, WARM_UP_US, crash_all, random_fault_time_us, time_until, with_base_settings};

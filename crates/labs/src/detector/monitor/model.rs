@@ -2,13 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Command, MONITOR, MonitoringNode, NOTIFIER, Rule, SERVICE, SERVICE_COUNT,
 };
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::properties::all;
 use super::strings::command::Parsed;

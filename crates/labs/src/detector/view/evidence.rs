@@ -1,11 +1,8 @@
 //! The evidence on which the observer judges one peer: a heartbeat trace, ping results or a φ curve.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Lanes, Tint, Vote, VoteState, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::units::{format_millis, format_scaled};
 use faultscope_protocol::detector::{DetectionMethod, Params, Peer, PeerStatus};
-use faultscope_scene::{ColorToken, Point, Rect, Style, TextStyle};
 
 use super::history::{MAX_ARRIVALS, MAX_PHI_SAMPLES, OBSERVER, Observations, SECOND_OBSERVER};
 use crate::detector::{Node, World, strings};

@@ -2,10 +2,8 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Member, Message};
-use faultscope_sim::{History, StepKind};
 
 use crate::detector::strings::timer_name;
 use crate::detector::{Node, Step, World};

@@ -1,12 +1,7 @@
 //! One lane per peer, with its actual state on the left and the observer's verdict on the right.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Params, Peer, PeerStatus, Rule};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
 
 use super::evidence::PeerEvidence;
 use super::history::{MAX_LANE_MEMBERS, OBSERVER, Observations};

@@ -9,16 +9,9 @@ pub(super) mod history;
 mod lanes;
 mod swim;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
-use faultscope_sim::{Action, InFlight, Status};
 
 use self::history::{OBSERVER, Observations};
 use super::model::DetectorModel;

@@ -2,13 +2,9 @@
 
 use std::cmp::Reverse;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels};
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::diagram::layout::CircleLabels;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{Message, PeerStatus};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
 
 use super::host_fault;
 use crate::detector::strings::timer_name;

@@ -3,15 +3,9 @@
 
 pub(super) mod takeover;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{RingOrder, StartMode};
-use faultscope_sim::Action;
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

@@ -1,15 +1,8 @@
 //! An experiment that measures ZooKeeper's failover time when its leader is killed or hangs.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::Note;
-use faultscope_sim::{Action, KeyedRandom};
 
 use super::strings::{self, experiment};
 use crate::election::strings::setting as lab_setting;

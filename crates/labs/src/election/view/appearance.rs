@@ -1,8 +1,7 @@
 //! Summaries of nodes: each participant's role, and the leader that it follows or the event that it is
 //! waiting for.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Bully, Candidate, CandidatePhase, Phase};
 
 use crate::coordination::strings::timer_name as coordination_timer;

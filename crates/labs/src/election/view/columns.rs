@@ -1,10 +1,8 @@
 //! Draws each node as a column whose height is the value that the election compares: its id in the bully
 //! algorithm, or its random number, so that a tie is visible.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::Variant as Algorithm;
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
 
 use super::common;
 use super::history::History;

@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{
     Bully, Candidate, CandidatePhase, Election, LeaderView, RandomMaxNode, Ring, Stable,
 };
-use serde_json::{Map, Value, json};
 
 use crate::coordination::view::{client_state, server_state};
 use crate::election::Node;

@@ -11,17 +11,8 @@ mod history;
 mod ring;
 mod znodes;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::election::{Election, Message, PARTICIPANT, Variant as Algorithm};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{Action, InFlight, Status};
-use serde_json::{Map, Value};
 
 use self::appearance::{base_appearance, bully_appearance, candidate_appearance};
 use self::common::own_tint;

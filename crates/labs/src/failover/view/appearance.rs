@@ -1,8 +1,6 @@
 //! Names and summaries of nodes. The active site has a thick outline, which is dashed while it is starting.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Client, Site};
 
 use super::format_epoch;

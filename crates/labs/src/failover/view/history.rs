@@ -1,9 +1,8 @@
 //! The acknowledged writes and those of them that were lost, which no single node knows.
 
-use faultscope_core::collections::{PushBounded, VecSet};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, View};
 use faultscope_protocol::replication::{Log, Write};
-use faultscope_sim::StepKind;
 
 use crate::failover::{Step, World, query};
 

@@ -9,19 +9,8 @@ mod history;
 mod recovery;
 mod site;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Failover, Message, Rule, SITES, WITNESS_ID};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::{InFlight, Status};
-use serde_json::{Map, Value};
 
 use self::appearance::site_name;
 use self::appearance::{client_appearance, in_epoch, site_appearance};

@@ -1,12 +1,7 @@
 //! The cost of the last disaster: the acknowledged orders that were lost, and the outage by phase.
 
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{FailoverMilestones, Rule, Site};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use faultscope_sim::Status;
-use serde_json::{Map, Value, json};
 
 use super::history::History;
 use crate::failover::{Node, World, query, strings};

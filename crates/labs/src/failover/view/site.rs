@@ -1,13 +1,7 @@
 //! A site with its log, in which the orders that a failover would lose or has lost are marked.
 
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::view::LabView;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Log, Record, Write};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::Status;
 
 use super::draw_timer;
 use super::history::History;

@@ -2,10 +2,8 @@
 //!
 //! Its log says that a call failed, but not to which host. Finding that out from the metrics is the exercise.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::on_call_console::MetricReading;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{self, ConsoleEvent, IncidentNode, Replica, ReplicaPhase};
 
 use super::appearance::caller_name;

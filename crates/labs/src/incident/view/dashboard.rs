@@ -3,14 +3,11 @@
 //! Everything here comes from the console's own state and from messages that have reached it. No other node is
 //! read, so the dashboard cannot reveal a fault that the operator could not observe.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chart, Diagram, Series, TimeAxis, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, Console, ConsoleEvent, HealthReport, OperatorAction, Params, Service, hosts,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style};
 
 use super::TRAFFIC;
 use super::console::{self, FAILURE_WINDOW_US};

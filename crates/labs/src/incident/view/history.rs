@@ -1,11 +1,9 @@
 //! Recent traffic for the diagram, and the telemetry that has reached the on-call console for the dashboard.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
 use faultscope_framework::lab::diagram::RecentOutcomes;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::SpanStatus;
 use faultscope_protocol::incident::{BALANCER_ID, ConsoleEvent, HealthReport, IncidentNode, Message, Note};
-use faultscope_sim::{History, StepKind};
 
 use crate::incident::{Step, World};
 

@@ -1,12 +1,7 @@
 //! The machines and their hosts, each with the actual state of its replica and the monitor's diagnosis.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::Params;
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::Status;
 
 use super::appearance::role;
 use super::history::IncidentHistory;

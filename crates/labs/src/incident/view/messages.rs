@@ -1,10 +1,8 @@
 //! The presentation of messages. Purchases are a background stream of dots. The foreground is the first symptoms of
 //! a fault, the checks that detect it, and the remedy.
 
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::Message;
-use faultscope_sim::InFlight;
 
 use super::{RETRY, TRAFFIC};
 use crate::incident::{World, query, strings};

@@ -11,20 +11,11 @@ mod layout;
 mod messages;
 mod panels;
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::on_call_console::{OnCallConsole, OnCallLogEntry};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
     BALANCER_ID, IncidentNode, MACHINE_COUNT, Message, Params, Rule, Service, machine_of,
 };
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::{Action, InFlight};
-use serde_json::{Map, Value};
 
 use self::appearance::{host_status, is_paged, monitor_status, role};
 use self::console::{find, gauges};

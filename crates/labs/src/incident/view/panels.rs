@@ -1,14 +1,9 @@
 //! The panels around the request flow: the customers, the monitor's four stages, the replica counts and the request
 //! chart.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chart, Diagram, NodeShape, NodeStyle, Series, TimeAxis, Tint, Vote, VoteState, font,
-};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::units::format_seconds;
+use faultscope_framework::lab::diagram::{Chart, Series, TimeAxis};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{CONSOLE, IncidentMilestones, MONITOR_ID, Params, Service};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
 
 use super::history::{BUCKET_US, IncidentHistory};
 use super::layout::Layout;

@@ -1,10 +1,7 @@
 //! One column per session, with its statements in execution order.
 
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, DATABASE, TxnId};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
 
 use super::controls;
 use super::frame::Frame;

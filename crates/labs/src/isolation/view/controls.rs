@@ -1,14 +1,9 @@
 //! The buttons within the diagram, and the controls below it.
 
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::text_setting;
 use faultscope_protocol::isolation::{Command, DATABASE, Level, Message, Params, Scenario};
-use faultscope_scene::Rect;
-use faultscope_sim::{Action, Status};
 
 use super::frame::Frame;
 use super::story;

@@ -11,16 +11,8 @@ mod story;
 mod table;
 mod verdict;
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{DATABASE, Isolation, Message, Response, Scenario, TxnId};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, TextStyle};
-use faultscope_sim::InFlight;
 
 use self::frame::Frame;
 use self::graph::Graph;

@@ -1,7 +1,6 @@
 //! The wording of each scenario: the names of its rows and values, its SQL, and its invariant.
 
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
 use super::history::{Outcome, Round};

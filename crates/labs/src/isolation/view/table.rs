@@ -1,9 +1,7 @@
 //! The database's table: the latest versions of each row, who read them, and the row's locks.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{DATABASE, Engine, Key, LockMode, Version};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::frame::Frame;
 use super::story::tint;

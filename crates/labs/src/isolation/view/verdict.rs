@@ -1,7 +1,6 @@
 //! What the graph shows and what follows from it: dependencies and serializability, or waits and deadlock.
 
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Key, Level, Note, Statement, TxnId};
 
 use super::frame::Frame;

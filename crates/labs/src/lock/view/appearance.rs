@@ -1,11 +1,7 @@
 //! Colours and summaries of nodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::diagram::Tint;
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{Client, Phase, RecipeStep, Resource, Variant};
-use faultscope_sim::Status;
 
 use crate::lock::{Node, World, query, strings};
 

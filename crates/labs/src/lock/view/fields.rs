@@ -1,11 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{
     Client, LocalMutex, Lock, LockKey, MUTEX, RESOURCE, Resource, SERVICE, Stable, Store, Variant,
 };
-use serde_json::{Map, Value, json};
 
 use crate::coordination::view::server_state;
 use crate::lock::Node;

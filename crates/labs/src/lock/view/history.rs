@@ -3,11 +3,9 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PushBounded;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::Zxid;
 use faultscope_protocol::lock::{Lock, Note, RESOURCE, SERVICE};
-use faultscope_sim::Status;
 
 use crate::lock::{Step, World, query};
 

@@ -10,21 +10,11 @@ mod history;
 mod service;
 mod timeline;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, Vote, VoteState, font,
-};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::{
     Client, Lock, LockAttemptId, MUTEX, Message, Params, Phase, RESOURCE, RecipeStep, SERVICE, StoreCommand,
     Variant,
 };
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
-use faultscope_sim::{Action, InFlight, Status};
 
 use self::appearance::{
     activity, brief_activity, client_appearance, client_tint, padlock_appearance, resource_appearance,

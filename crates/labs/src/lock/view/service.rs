@@ -1,14 +1,9 @@
 //! The lock service in each of its forms: Redis servers and mutexes, each with a padlock, or a coordination
 //! service with its queue of znodes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::Timer as ServiceTimer;
 use faultscope_protocol::lock::{LOCK_ROOT, Lock, Params, RESOURCE, Timer, Variant};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
-use serde_json::json;
 
 use super::appearance::client_tint;
 use super::chubby;

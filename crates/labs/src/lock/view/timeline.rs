@@ -1,9 +1,7 @@
 //! The timeline: one row for the service's grants, and one per client for when it believed that it held the lock.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Lanes, Tint, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::lock::Params;
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::appearance::client_tint;
 use super::history::{History, SpanKind, TimelineInterval};

@@ -2,13 +2,11 @@
 
 use std::io::Write;
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool, ToolError};
+use faultscope_framework::lab::cli_tool::{Arguments, ReadFile, Tool};
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::{SettingValue, Settings};
-use faultscope_framework::lab::{Variant, text_setting};
-use faultscope_sim::Run;
-use serde_json::json;
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingValue;
+use faultscope_framework::lab::text_setting;
 
 use crate::mapreduce::properties::sequential_counts;
 use crate::mapreduce::query::{master, output_lines, parse_counts};

@@ -3,15 +3,8 @@
 
 pub(super) mod cli_tool;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::Preset;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Params, Rule, Stable};
-use faultscope_sim::{Action, KeyedRandom, Run};
 use strings::experiment;
 
 use super::properties::sequential_counts;

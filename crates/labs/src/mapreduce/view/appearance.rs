@@ -1,7 +1,6 @@
 //! The one-line summaries of the master and the workers.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Master, TaskState};
 
 use crate::mapreduce::strings;

@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, elide, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::diagram::elide;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, OutputDestination, Task, part_name};
-use faultscope_scene::{Anchor, ColorToken, HitTarget, Icon, Point, Rect, Style, TextStyle};
+use faultscope_scene::HitTarget;
 
 use super::tasks::{Job, TaskProgress, TaskView};
 use crate::mapreduce::properties::sequential_counts;

@@ -1,10 +1,7 @@
 //! The master and the workers, in their racks.
 
-use faultscope_framework::lab::diagram::{Chip, Diagram, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, Task, part_name};
-use faultscope_scene::{ColorToken, Point, Rect};
-use faultscope_sim::Status;
 
 use super::tasks::Job;
 use crate::mapreduce::query::{MASTER, as_worker, running_tasks};

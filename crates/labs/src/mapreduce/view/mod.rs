@@ -8,15 +8,9 @@ mod machines;
 mod shuffle;
 mod tasks;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::mapreduce::{BlockId, MapReduce, Message, OutputDestination, Rule};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::InFlight;
 
 use self::appearance::master_appearance;
 use self::tasks::{Job, TaskHistory, TaskProgress, TaskView};

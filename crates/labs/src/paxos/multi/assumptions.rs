@@ -1,9 +1,6 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::model::LabAssumptions;
-use faultscope_framework::lab::request_liveness::ANSWERED;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
 
 use super::model::MultiPaxosModel;
 use super::properties::progress_timeout_us;

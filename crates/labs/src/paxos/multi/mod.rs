@@ -9,9 +9,8 @@ mod query;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::model::VariantRow;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::MultiPaxosNode;
-use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::model::MultiPaxosModel;
 use self::strings::variant;

@@ -2,14 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::ClusterSpec;
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
-use faultscope_sim::{ParseCommandError, Property, TypedFactory};
 
 use super::World;
 use super::properties::all;

@@ -1,7 +1,6 @@
 //! The summary of each node in single-decree Paxos: its role, its ballot and its latest value.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, PROPOSER, Phase, Proposer};
 
 use super::ballot_epoch;

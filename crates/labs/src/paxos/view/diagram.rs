@@ -3,15 +3,10 @@
 //!
 //! Single-decree Paxos and Multi-Paxos each describe a frame as a [`DiagramSource`], which this module lays out.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, Vote, VoteState, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Ballot, LEARNER, PROPOSER};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::{Status, World};
+use faultscope_sim::World;
 
 use super::ballot_epoch;
 use crate::paxos::strings;

@@ -1,10 +1,9 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{
     Acceptor, ByInstance, Client, InstanceState, LEARNER, Learner, PROPOSER, Paxos, Proposer, Stable, Vote,
 };
-use serde_json::{Map, Value, json};
 
 use crate::paxos::Node;
 use crate::paxos::query::{durable_slots, is_writing};

@@ -6,15 +6,8 @@ pub(super) mod diagram;
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{Ballot, InstanceState, Message, PROPOSER, Paxos, Vote};
-use faultscope_sim::{Action, InFlight};
 
 use self::appearance::{ballot_appearance, client_appearance, proposer_appearance, role_name};
 use self::controls::{crash_acceptor, running};

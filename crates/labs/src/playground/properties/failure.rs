@@ -1,6 +1,6 @@
 //! Says why a program stopped, and what to do about it.
 
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_sandbox::binary::{MAX_MEMORY_BYTES, Stop};
 use faultscope_sandbox::{Failure, FailureKind};
 

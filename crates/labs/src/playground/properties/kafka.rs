@@ -1,10 +1,9 @@
 //! The properties of the `kafka` challenge.
 
-use faultscope_core::collections::{VecMap, VecSet};
-use faultscope_core::{NodeId, Reply as _};
+use faultscope_core::Reply as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::Outcome;
 use faultscope_history::workload::kafka::{self, Anomaly, Poll, Record, Send};
-use faultscope_sim::{Evidence, IntoEvidence, Observation, Property, StepKind};
 
 use super::{Goal, eventually, history_outcome};
 use crate::playground::protocol::kafka::Offsets;

@@ -5,12 +5,10 @@
 
 mod anomalies;
 
-use faultscope_core::NodeId;
 use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
-use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};
-use serde_json::Value;
+use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories};
+use faultscope_framework::lab::prelude::*;
+use faultscope_sim::MonitorStatus;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};

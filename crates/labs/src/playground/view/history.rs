@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_framework::lab::operation_cost::OperationCost;
-use faultscope_sim::{History, StepKind};
+use faultscope_framework::lab::prelude::*;
 
 use crate::playground::protocol::go_log::without_timestamp;
 use crate::playground::protocol::{Answer, Note, Operation, PlaygroundNode, Reply};

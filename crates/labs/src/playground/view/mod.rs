@@ -7,16 +7,8 @@ mod servers;
 mod services;
 mod transcript;
 
-use faultscope_core::{Message as _, NodeId};
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{InFlight, Status};
-use serde_json::{Map, Value};
+use faultscope_core::Message as _;
+use faultscope_framework::lab::prelude::*;
 
 pub(super) use self::failure_trace::trace_failure;
 use self::fields::{cheap_state, state};

@@ -1,10 +1,6 @@
 //! Draws the services, each with its most recently written keys and its latest stale read.
 
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_scene::{ColorToken, Rect};
+use faultscope_framework::lab::prelude::*;
 
 use super::LINE_HEIGHT;
 use crate::playground::protocol::service::Service;

@@ -1,8 +1,7 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::diagram::ChipState;
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Broker, Controller, Log, Replica, TransactionState};
 
 use super::{record_state, replica_logs};

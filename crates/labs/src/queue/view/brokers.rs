@@ -1,13 +1,8 @@
 //! The brokers, each with a row per partition. The leader's row also shows offsets, the high watermark and the
 //! consumer group's position. Where rows are too low for those labels, a column of figures follows the logs.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Log, Params, Replica, TopicPartition};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::EvidenceKey;
 
 use super::history::QueueHistory;

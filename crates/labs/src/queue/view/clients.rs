@@ -1,10 +1,7 @@
 //! The producers, with their unacknowledged and acknowledged records, and the consumers, with their results.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{Acks, Params, Queue, TopicPartition};
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::history::{ProcessedRecord, QueueHistory, Receipt};
 use super::{partition_tint, record_chip, work_progress};

@@ -1,11 +1,9 @@
 //! The history that the log diagram needs: recently acknowledged, lost and processed records.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
     Command, Message, Note, ProduceResult, Queue, Record, Reply, TopicPartition,
 };
-use faultscope_sim::History;
 
 use crate::queue::properties::record_tracker;
 use crate::queue::{Node, Step, World, query};

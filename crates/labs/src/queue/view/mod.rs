@@ -8,21 +8,12 @@ mod clients;
 mod fields;
 pub(super) mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font, layout,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::{
     BROKER, CONSUMER, CONTROLLER, Log, Message, PRODUCER, Params, ProduceResult, Queue, Record, RecordKind,
     Stable, TopicPartition,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect};
-use faultscope_sim::{ArmedTimer, InFlight, Status};
+use faultscope_sim::ArmedTimer;
 
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;

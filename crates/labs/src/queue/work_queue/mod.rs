@@ -7,11 +7,8 @@ mod query;
 pub(super) mod strings;
 mod view;
 
-use faultscope_framework::lab::SettingConstraint;
-use faultscope_framework::lab::model::VariantRow;
-use faultscope_framework::without;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{Rule, WorkQueueNode};
-use faultscope_sim::{TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::{ASSUMPTIONS, TIMELY_CONFIRMS};
 use self::model::WorkQueueModel;

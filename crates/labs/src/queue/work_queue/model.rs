@@ -2,13 +2,9 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{Environment, NodeId};
-use faultscope_framework::lab::model::{LabModel, TypedCluster};
-use faultscope_framework::lab::request_liveness::StallReason;
-use faultscope_framework::lab::schema::{CommandSchema, Setting, Settings, engine, with_presets};
-use faultscope_framework::lab::{ClusterSpec, SettingConstraint};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
-use faultscope_sim::{ParseCommandError, Property, Status, TypedFactory};
 
 use super::World;
 use super::properties::all;

@@ -1,8 +1,6 @@
 //! The summary of each node: a replica's value and whether it is stale, and a client's operation.
 
-use faultscope_core::{NodeId, Outcome};
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Client, MAX_KEYS, Message, Quorum, Rule, dominates};
 
 use super::{epoch_label, newest_epoch};

@@ -7,16 +7,8 @@ mod fields;
 mod history;
 mod merkle_tree;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, Tint, font, layout};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Records, Rule, Version};
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
-use faultscope_sim::InFlight;
 
 use self::appearance::{client_appearance, replica_appearance};
 use self::history::{QuorumHistory, QuorumSet};

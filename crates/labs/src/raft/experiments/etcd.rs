@@ -1,15 +1,7 @@
 //! An experiment that compares measured etcd outages, after a leader failure or a follower's return, with
 //! simulated Raft under the same settings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Settings, engine};
-use faultscope_sim::{Action, KeyedRandom, Run, StepKind};
+use faultscope_framework::lab::prelude::*;
 
 use super::strings::{self, experiment};
 use crate::raft::{CHECK_QUORUM, CHECK_QUORUM_PREVOTE, query};

@@ -2,15 +2,10 @@
 
 pub(super) mod etcd;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::{after_boots, at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Setting, Settings, engine};
+use faultscope_framework::lab::config_builder::after_boots;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::Note;
-use faultscope_sim::{Action, KeyedRandom, Run, ScheduledAction, SimState, Step};
+use faultscope_sim::{SimState, Step};
 use strings::{experiment, setting};
 
 use super::strings::setting as lab_setting;

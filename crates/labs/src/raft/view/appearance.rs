@@ -1,8 +1,7 @@
 //! The summary of each node: its role, its term and the end of its log.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Client, Log, MemberSet, Params, Role, Rule, Server, Stable};
 
 use super::history::RaftHistory;

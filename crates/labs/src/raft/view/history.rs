@@ -2,12 +2,10 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{
     Command, Entry, LogOperation, MemberSet, Message, Raft, Reply, Role, Server,
 };
-use faultscope_sim::History;
 
 use crate::raft::{Step, World};
 

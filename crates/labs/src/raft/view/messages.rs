@@ -1,10 +1,7 @@
 //! The look of messages in flight. A message is in the foreground only if it tells its recipient something new.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Message, Raft, Reply, Role, Value};
-use faultscope_sim::{InFlight, Status};
 
 use super::log::entry_chip;
 use crate::raft::strings::{self, format_op_short};

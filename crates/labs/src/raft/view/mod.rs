@@ -11,19 +11,10 @@ mod log;
 mod messages;
 mod tally;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, all_pairs};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, CircleLabels, CircleSlot};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::linearizability;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::appearance::all_pairs;
+use faultscope_framework::lab::diagram::layout::{CircleLabels, CircleSlot};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, MemberSet, Message, Raft, Reply, Role, Server, Value, key_name};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use faultscope_sim::InFlight;
-use serde_json::{Map, json};
 
 use self::appearance::{client_appearance, crashed_appearance, durable_state, server_appearance};
 use self::fields::{state, state_with};

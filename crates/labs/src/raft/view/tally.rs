@@ -1,12 +1,7 @@
 //! What a candidate or leader is counting towards a majority: first votes, then the replicas of its newest entry.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::diagram::{Diagram, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{MemberSet, Message, Role, Server, Value};
-use faultscope_scene::{ColorToken, Point, Rect};
-use faultscope_sim::Status;
 
 use super::history::{RaftHistory, Subject, supporters};
 use crate::raft::World;

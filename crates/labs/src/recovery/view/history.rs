@@ -4,10 +4,8 @@
 //! and the next pause a second. A position keeps the order of events and leaves space to draw each one; its unit
 //! is about a pixel.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{BankBranch, Message, Note, RecoveryNode};
-use faultscope_sim::{History, StepKind};
 
 use crate::recovery::{Step, World, query};
 

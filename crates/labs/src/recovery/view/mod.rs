@@ -6,17 +6,8 @@ mod history;
 mod money;
 mod timelines;
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{CheckpointMethod, Message, Order, RecoveryNode};
-use faultscope_scene::{Anchor, ColorToken, Rect};
-use faultscope_sim::{Action, InFlight};
-use serde_json::{Map, Value, json};
 
 use self::history::{Remark, Timelines};
 use self::money::Money;

@@ -1,9 +1,7 @@
 //! The money in all branches: the scale of their coins and their total.
 
-use faultscope_framework::lab::diagram::Diagram;
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{OPENING_BALANCE, RecoveryNode, Rule};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
 
 use crate::recovery::strings::{self, dollars};
 use crate::recovery::{Node, World, query};

@@ -1,10 +1,7 @@
 //! One timeline per branch, with its checkpoints, the transfers between branches and the recovery line.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Lanes, WidgetPainter, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Account, CheckpointMethod};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::{CHECKPOINT_WIDTH, CheckpointMark, CheckpointState, FaultMark, Timelines, TransferMark};
 use super::{CHECKPOINT, MONEY};

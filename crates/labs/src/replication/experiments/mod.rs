@@ -2,14 +2,8 @@
 
 mod products;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::config_builder::trial_run;
-use faultscope_framework::lab::experiment::{
-    Experiment, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::schema::{Settings, engine};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::Reply;
-use faultscope_sim::Run;
 use strings::{experiment, setting};
 
 use super::query::{self, as_server};

@@ -1,16 +1,8 @@
 //! Experiments that reproduce measurements of real databases: a semi-synchronous commit without a replica,
 //! reads immediately after a commit, and two failovers that lose acknowledged writes.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Variant;
-use faultscope_framework::lab::config_builder::{at, trial_run};
-use faultscope_framework::lab::experiment::{
-    Experiment, ProductPreset, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::{Preset, Settings};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Note, Reply, Write};
-use faultscope_sim::{Action, KeyedRandom, Run};
 
 use super::strings::{self, experiment};
 use super::{SECOND_US, reply_in};

@@ -1,7 +1,7 @@
 //! The summary of each node for the space-time diagram, the inspector, the log table and screen readers.
 
-use faultscope_framework::lab::appearance::{LogCell, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, Manager, Server};
 
 use crate::replication::query::{self, flushed_lsn};

@@ -1,9 +1,7 @@
 //! The history that the diagram needs: which writes were acknowledged, lost or discarded.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PushBounded, VecMap};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{AckedWrite, Log, Record, Replication, Write};
-use faultscope_sim::History;
 
 use crate::replication::{Step, World, query};
 

@@ -9,19 +9,8 @@ mod fields;
 pub(super) mod history;
 mod routes;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, font, layout,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{Client, Log, MANAGER, Message, Replication, SERVER, Server, Write};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::{InFlight, Status};
-use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, log_appearance, manager_appearance, server_appearance};
 use self::history::ReplicationHistory;

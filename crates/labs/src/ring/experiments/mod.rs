@@ -4,13 +4,8 @@
 pub(super) mod cli_tool;
 mod proxies;
 
-use faultscope_framework::lab::experiment::{
-    Experiment, ReferenceValue, ReportedStatistic, SampleUnit, Statistic, TrialSample, TrialSeries,
-};
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::{Algorithm, Placement, PlacementScheme, moved};
-use faultscope_sim::KeyedRandom;
 use strings::{experiment, setting};
 
 mod strings {

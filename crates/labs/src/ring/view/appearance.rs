@@ -1,12 +1,8 @@
 //! Summaries of servers and clients.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill, status_label};
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::i18n::status_label;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Ring, Store, key_name};
-use faultscope_scene::ColorToken;
-use faultscope_sim::Status;
 
 use super::ownership::RingHistory;
 use crate::ring::query::{MemberStatus, items_of, newest_view, view_of};

@@ -1,14 +1,9 @@
 //! Algorithms without a ring: a row of buckets, below the calculation that sends one key to its bucket.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::key_name;
 use faultscope_protocol::ring::placement::{Algorithm, jump_path};
-use faultscope_scene::{
-    Anchor, ColorToken, Identity, MarkRole, Point, Rect, Segment, Style, TextStyle, digest,
-};
+use faultscope_scene::{Identity, MarkRole, digest};
 
 use super::appearance::{key_count, status_remark};
 use super::cluster::{Cluster, KeyLookup, tint};

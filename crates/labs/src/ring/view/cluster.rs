@@ -1,10 +1,8 @@
 //! The cluster state shared by all parts of the diagram.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Placement;
 use faultscope_protocol::ring::{FIRST_NAMED_KEY, KEY_NAMES, Params, Phase, View, key_name};
-use faultscope_sim::Status;
 
 use super::ownership::{KeyOwners, KeyTable, Ownership, RingHistory};
 use crate::ring::World;

@@ -1,9 +1,6 @@
 //! The running ring beside the placement that `hash(key) mod N` gives the same keys on the same servers.
 
-use faultscope_framework::lab::diagram::{Diagram, Tint, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_scene::{Anchor, ColorToken, Point, Rect, Style};
+use faultscope_framework::lab::prelude::*;
 
 use super::appearance::key_count;
 use super::cluster::{Cluster, tint};

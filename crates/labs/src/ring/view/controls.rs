@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::View;
-use faultscope_sim::{Action, Status};
 
 use crate::ring::query::newest_view;
 use crate::ring::strings::command_name;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use faultscope_core::{NodeId, collections};
+use faultscope_core::collections;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Items, Operation, Phase, RejectReason, Ring, Store, View};
 use serde::Serialize;
-use serde_json::{Map, Value};
 
 use crate::ring::model::COORDINATOR;
 use crate::ring::query::{MemberStatus, durable_store};

@@ -2,11 +2,8 @@
 
 use std::f64::consts::TAU;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::sort_by_key;
-use faultscope_framework::lab::diagram::{Chip, Diagram, HashRingArc, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_scene::{ColorToken, Point, Rect, Segment, Style, TextStyle};
+use faultscope_framework::lab::diagram::HashRingArc;
+use faultscope_framework::lab::prelude::*;
 
 use super::appearance::status_remark;
 use super::cluster::{Cluster, KeyLookup, tint};

@@ -13,17 +13,9 @@ mod panel;
 mod servers;
 mod summary;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::{Control, ControlKind};
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::control::ControlKind;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Message, Ring, key_name};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value};
 
 use self::appearance::{client_appearance, item_count, server_appearance};
 use self::cluster::{Cluster, MAX_NAMED_KEYS, tint};

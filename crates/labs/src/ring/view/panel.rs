@@ -2,13 +2,9 @@
 
 use std::cmp::Ordering;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::lab::units::format_thousands;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Phase, key_name};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use super::appearance::rejected_last_command;
 use super::cluster::{Cluster, ServerLoad, tint};

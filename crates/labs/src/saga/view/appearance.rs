@@ -1,7 +1,6 @@
 //! The summaries shown outside the diagram. The tint identifies the order.
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{Order, OrderService, Params, Service, StepAction};
 
 use crate::saga::strings::{self, dollars};

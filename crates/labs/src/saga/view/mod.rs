@@ -7,20 +7,10 @@ mod history;
 mod service;
 mod steps;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, Message, ORDER_SERVICE, PAYMENT_SERVICE, Params, Saga, State, price,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value, json};
 
 use self::appearance::{TINT_SHIFT, describe_orders, describe_service, order_epoch};
 use self::history::{OrderHistory, OrderRecord};

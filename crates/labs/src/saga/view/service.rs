@@ -1,9 +1,8 @@
 //! The box of a payment service or seller: its balance and stock, and its ledger for one order.
 
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{CoordinationStyle, Message, PAYMENT, Params, Rule, Saga, Service, State};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style as Stroke};
+use faultscope_scene::Style as Stroke;
 
 use super::history::{OrderRecord, ledger};
 use super::{BACKWARD, FORWARD};

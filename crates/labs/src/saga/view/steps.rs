@@ -2,13 +2,10 @@
 //! upper row is Try and the lower is Confirm or Cancel. While the order is open, a step is drawn as done only once
 //! the orchestrator knows that it is.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, WidgetPainter, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{
     CoordinationStyle as SagaStyle, ORDER_SERVICE, Order, PAYMENT_SERVICE, Params, Saga, State, StepAction,
 };
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::OrderRecord;
 use super::{BACKWARD, FORWARD, is_rolling_back};

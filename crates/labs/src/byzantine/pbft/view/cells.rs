@@ -1,11 +1,7 @@
 //! What each node has received in each phase: proposals, tallies and certificates.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, Tint, Vote, VoteState, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{PeerTactic, Phase, Proposal, Rule, Stage};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 
 use super::history::{Column, buyer, index};
 use super::layout::{Layout, tint};

@@ -1,11 +1,7 @@
 //! The outcome of the round, a tab for each recent round, and the column headings.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::Rule;
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect, Style};
 
 use super::history::{Column, MAX_ROUNDS, Round, Rounds, buyer};
 use super::layout::{Layout, selection};

@@ -8,19 +8,8 @@ mod history;
 mod layout;
 mod text;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Message, Params, PbftNode, Stage, VoteTactic};
-use faultscope_scene::{Anchor, ColorToken, Icon, Point, Rect, Style, TextStyle};
-use faultscope_sim::{Action, InFlight, Status};
-use serde_json::{Map, Value, json};
 
 use self::history::{Arrow, Column, Rounds};
 use self::layout::{Layout, tint};

@@ -1,12 +1,7 @@
 //! A round's messages as arrows from top to bottom, each with what its receiver learns and a button to drop it.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{Message, sender};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
-use faultscope_sim::Action;
 
 use super::history::{Fate, Messenger, Round};
 use crate::byzantine::two_generals::strings::{self, setting};

@@ -4,16 +4,8 @@ mod exchange;
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::two_generals::{General, Message, sender};
-use faultscope_scene::{ColorToken, Icon, Rect, TextStyle};
-use faultscope_sim::{Action, InFlight};
 
 use self::history::{Fate, Round};
 use super::model::TwoGeneralsModel;

@@ -6,18 +6,9 @@ mod history;
 mod replay;
 mod timelines;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::{SettingKey, Settings};
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::SettingKey;
 use faultscope_protocol::clocks::commit_wait::{Message, Rule, Server};
-use faultscope_scene::{ColorToken, Icon, Point, Rect, Style, TextStyle};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value, json};
 
 use self::history::Exchange;
 use self::timelines::Panel;

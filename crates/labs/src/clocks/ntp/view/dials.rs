@@ -1,12 +1,7 @@
 //! The clocks, and setting one by its hand. The selection is the number of the node whose clock is being set.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Correction, LAPTOP, PHONE, SERVER};
-use faultscope_scene::{Anchor, ColorToken, Rect, Style};
-use faultscope_sim::Status;
 
 use super::history::rounded_us;
 use crate::clocks::ntp::model::MAX_ADJUSTMENT_MS;

@@ -1,12 +1,8 @@
 //! The space-time diagram of one exchange, and the sliders for its latencies.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, Diagram, Lanes, font};
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Message, PHONE, SERVER};
-use faultscope_scene::{ColorToken, Point, Rect, Style};
-use faultscope_sim::{Action, Latency, LinkSelector};
+use faultscope_sim::LinkSelector;
 
 use super::dials::{name, tint};
 use super::history::{Exchange, rounded_us};

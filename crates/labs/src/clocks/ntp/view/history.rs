@@ -1,8 +1,7 @@
 //! Each client's latest exchange, with the true times that no node knows.
 
-use faultscope_core::NodeId;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{LAPTOP, Measurement, Message, NtpNode, PHONE, Rule, SERVER, Sample};
-use faultscope_sim::History;
 
 use crate::clocks::ntp::{Step, World, query};
 

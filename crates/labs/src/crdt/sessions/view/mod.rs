@@ -4,16 +4,8 @@ mod fields;
 mod history;
 mod nodes;
 
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
-use faultscope_scene::{ColorToken, Rect};
-use faultscope_sim::{Action, InFlight};
 
 use self::history::Recent;
 use super::model::{GUARANTEE_IDS, SessionsModel};

@@ -2,13 +2,8 @@
 //!
 //! Between them, the selection is the client's index followed by [`READ`] or [`WRITE`].
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
-use faultscope_sim::Action;
 
 use super::history::Recent;
 use crate::crdt::sessions::model::KEY_IDS;

@@ -2,9 +2,8 @@
 
 use std::collections::VecDeque;
 
-use faultscope_core::collections::PushBounded;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{MonitoringNode, SERVICE_COUNT, SampleStatus};
-use faultscope_sim::History;
 
 use super::appearance::MONITOR_ID;
 use crate::detector::monitor::strings::timer_name;

@@ -6,16 +6,8 @@ mod fields;
 mod history;
 mod table;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{Alert, AlertKind, Message, MonitoringNode, SHOP, SpanStatus};
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
-use faultscope_sim::{InFlight, Status};
 
 use self::appearance::{CART_ID, DATABASE_ID, MONITOR_ID, NOTIFIER_ID, SEARCH_ID, name};
 use self::fields::state;

@@ -1,13 +1,10 @@
 //! The monitor's table. Each service has a row with its scrapes, the data from which the root cause is chosen, and
 //! its alerts.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Tint, WidgetPainter, font};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Localization, Monitor, Params, Rule, SampleStatus, SpanStatus, Target, Trace,
 };
-use faultscope_scene::{ColorToken, Rect, Style};
 
 use super::appearance::name;
 use super::history::{MAX_SCRAPES, ScrapeHistory};

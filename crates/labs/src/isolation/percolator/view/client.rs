@@ -1,12 +1,8 @@
 //! A client's box: the stages of its transaction, and buttons that step and crash it.
 
-use faultscope_core::{Command as _, NodeId};
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::interaction::{Hotspot, Interaction};
+use faultscope_core::Command as _;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Client, Command, Ending, Message, Stage, Transaction};
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::{Action, Status};
 
 use crate::isolation::percolator::model::build_params;
 use crate::isolation::percolator::{World, query, strings};

@@ -5,18 +5,8 @@ mod fields;
 mod history;
 mod row;
 
-use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Diagram, MessageStyle, NodeShape, font};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::interaction::Interaction;
-use faultscope_framework::lab::merge_fields;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{CLIENTS, Message, ORACLE, Percolator, ROWS};
-use faultscope_scene::{Anchor, ColorToken, Icon, Rect};
-use faultscope_sim::InFlight;
-use serde_json::{Map, Value, json};
 
 use self::history::Recent;
 use super::model::PercolatorModel;

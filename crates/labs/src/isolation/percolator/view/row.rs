@@ -1,10 +1,7 @@
 //! A row's `data`, `lock` and `write` columns, with the newest timestamp first, as in the paper's Figure 4.
 
-use faultscope_core::collections::VecSet;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, NodeShape, Tint, font};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::Row;
-use faultscope_scene::{ColorToken, Icon, Rect, Style};
 
 use crate::isolation::percolator::query::{self, row_key};
 use crate::isolation::percolator::{Node, strings};

@@ -2,15 +2,12 @@
 
 mod acceptance_tracker;
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::{PersistentMap, PersistentSet};
-use faultscope_framework::lab::linearizability::{self, HistoryAdapter, KeyOperation, KeyResult};
-use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::linearizability::HistoryAdapter;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::Ballot;
 use faultscope_protocol::paxos::multi::{
     Command, Entry, Message, MultiPaxosNode, Note, Phase, Reply, Value, key_name,
 };
-use faultscope_sim::{Observation, Property};
 
 use self::acceptance_tracker::AcceptanceTracker;
 use super::strings::{format_entry, setting};

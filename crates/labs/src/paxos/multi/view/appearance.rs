@@ -1,7 +1,7 @@
 //! The summary of each node in Multi-Paxos, with its newest slots for the log table.
 
-use faultscope_framework::lab::appearance::{LogCell, MAX_VISIBLE_CELLS, NodeAppearance, Outline, Severity};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::appearance::LogCell;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Phase, Proposer, Vote};
 
 use super::is_chosen;

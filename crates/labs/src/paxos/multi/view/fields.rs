@@ -1,12 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::merge_fields;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{
     Acceptor, BySlot, Client, Command, Entry, Learner, LogReplica, MultiPaxosNode, Proposer, Stable, Vote,
     key_name,
 };
 use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
-use serde_json::{Map, Value, json};
 
 use crate::paxos::multi::Node;
 use crate::paxos::multi::query::durable_acceptor_state;

@@ -4,16 +4,9 @@ mod appearance;
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::{Chip, ChipState, Diagram, MessageStyle, Tint};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{BySlot, Entry, Message, MultiPaxosNode, Phase, Vote};
 use faultscope_protocol::paxos::{Ballot, PROPOSER};
-use faultscope_sim::InFlight;
 
 use self::appearance::{acceptor_appearance, crashed_appearance, proposer_appearance, with_log};
 use self::history::MultiPaxosHistory;

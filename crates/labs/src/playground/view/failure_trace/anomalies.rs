@@ -1,7 +1,6 @@
 //! Traces the anomalies of logs and transactions to the operations that their checkers name.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::prelude::*;
 use faultscope_history::isolation::Anomaly as Isolation;
 use faultscope_history::workload::kafka::{Anomaly, AnomalyKind as Log};
 use faultscope_history::workload::transactions::{self, AnomalyKind, Model};

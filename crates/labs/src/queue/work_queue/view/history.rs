@@ -1,10 +1,8 @@
 //! The history that the work queue's diagram needs: messages that were lost or processed twice.
 
-use faultscope_core::NodeId;
-use faultscope_core::collections::PushBounded;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::RecordId;
 use faultscope_protocol::queue::work_queue::{Message, Note, Rule, WorkQueueNode};
-use faultscope_sim::{History, StepKind};
 
 use crate::queue::work_queue::query::queued_messages;
 use crate::queue::work_queue::{Step, World};

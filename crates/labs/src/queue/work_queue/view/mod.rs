@@ -5,19 +5,9 @@
 mod fields;
 mod history;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::control::Control;
-use faultscope_framework::lab::diagram::layout::{self, Tier};
-use faultscope_framework::lab::diagram::{
-    Chip, ChipState, Diagram, MessageStyle, NodeShape, NodeStyle, StripWindow, Tint, WidgetPainter, font,
-};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
+use faultscope_framework::lab::diagram::layout::Tier;
+use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueNode};
-use faultscope_scene::{ColorToken, Icon, Rect};
-use faultscope_sim::{InFlight, Status};
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
