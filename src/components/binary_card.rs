@@ -4,7 +4,7 @@ use faultscope_controller::intent::{ErasedValue, Intent};
 use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText, fill};
 use faultscope_labs::catalogue::{self, CODING_LAB, binary};
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
@@ -135,7 +135,7 @@ impl Component for BinaryCard {
         };
         html! {
             <div class="binary-card" data-state={state} ref={self.element.clone()}>
-                <div role="alert"><b>{ title.fill(lang, &[("name", &self.name)]) }</b><p>{ text }</p></div>
+                <div role="alert"><b>{ fill!(title, lang, name = self.name) }</b><p>{ text }</p></div>
                 <div class="binary-actions">
                     { actions }
                     // An embed has nothing to show in place of its run.

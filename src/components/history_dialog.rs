@@ -8,7 +8,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::{HistoryInput, Intent};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_history::stored::{Judge, StoredRun, model_named};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict};
@@ -103,7 +103,7 @@ pub(crate) fn HistoryDialog(props: &HistoryProps) -> Html {
             (
                 "error",
                 strings::HISTORY_CANNOT_CHECK,
-                vec![text.fill(lang, &[("line", &number), ("megabytes", &number)])],
+                vec![fill!(text, lang, line = number, megabytes = number)],
             )
         }
         Some(Ok(Checked::Workload(report))) => {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
 use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
 use yew::prelude::*;
@@ -148,7 +148,7 @@ fn speed_slider(props: &PlaybackControlsProps) -> Html {
             <span class="scale">
                 <input id="speed" type="range" min={SLOWEST.to_string()} max={FASTEST.to_string()} step="5"
                     value={props.speed.to_string()} list="speed-ticks" aria-label={strings::SPEED.get(props.lang)}
-                    aria-valuetext={template.fill(props.lang, &[("speed", &speed_text)])} {oninput} />
+                    aria-valuetext={fill!(template, props.lang, speed = speed_text)} {oninput} />
                 <span class="scale-labels" aria-hidden="true">
                     <i>{ "1/1000" }</i><i>{ "1/10" }</i><i>{ "1" }</i><i>{ "10×" }</i>
                 </span>
@@ -189,7 +189,7 @@ fn stop_button(
 ) -> Html {
     let onclick = props.on_intent.reform(move |_: MouseEvent| Intent::RunTo(stop));
     let name = name.get(props.lang);
-    let label = strings::RUN_TO_NEXT.fill(props.lang, &[("what", name)]);
+    let label = fill!(strings::RUN_TO_NEXT, props.lang, what = name);
     html! { <button type="button" data-stop={id} aria-label={label} {onclick}>{ name }</button> }
 }
 

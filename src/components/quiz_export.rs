@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_practice::export::Quiz;
 use faultscope_skills::skills;
 use yew::prelude::*;
@@ -56,11 +56,9 @@ struct Form {
 impl Form {
     fn seeds(&self, lang: Lang) -> Result<Range<u64>, String> {
         let count = self.count.trim().parse().ok().filter(|count| (1..=MAX_COUNT).contains(count));
-        let count: u64 =
-            count.ok_or_else(|| strings::QUIZ_BAD_COUNT.fill(lang, &[("max", &MAX_COUNT.to_string())]))?;
+        let count: u64 = count.ok_or_else(|| fill!(strings::QUIZ_BAD_COUNT, lang, max = MAX_COUNT))?;
         let first = self.first_seed.trim().parse::<u32>().map(u64::from);
-        let first =
-            first.map_err(|_| strings::QUIZ_BAD_SEED.fill(lang, &[("max", &u32::MAX.to_string())]))?;
+        let first = first.map_err(|_| fill!(strings::QUIZ_BAD_SEED, lang, max = u32::MAX))?;
         Ok(first..first + count)
     }
 

@@ -5,7 +5,7 @@ use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::{Correctness, Lab, Variant};
 use yew::prelude::*;
 
@@ -64,8 +64,8 @@ fn variant_picker(
     // A run with a disabled rule is not correct, whatever its variant.
     let is_correct = is_correct_variant && disabled_rules.is_empty();
     let disabled_badge = (!disabled_rules.is_empty()).then(|| {
-        let title = strings::WITHOUT_RULES.fill(lang, &[("rules", &disabled_rules.join(", "))]);
-        html! { <span class="disabled-rules" {title}>{ strings::DISABLED_RULE_COUNT.fill(lang, &[("count", &disabled_rules.len().to_string())]) }</span> }
+        let title = fill!(strings::WITHOUT_RULES, lang, rules = disabled_rules.join(", "));
+        html! { <span class="disabled-rules" {title}>{ fill!(strings::DISABLED_RULE_COUNT, lang, count = disabled_rules.len()) }</span> }
     });
     let overlay = props.on_intent.reform(|_: MouseEvent| Intent::Overlay(Some(Overlay::Variants)));
     let columns: usize = correct.iter().map(|variant| display_width(short_title(lab, *variant, lang))).sum();
@@ -158,12 +158,12 @@ fn short_title(lab: &Lab, variant: &dyn Variant, lang: Lang) -> &'static str {
 fn flawed_count_label(count: usize, lang: Lang) -> String {
     match count {
         1 => strings::FLAWED_ONE.get(lang).to_owned(),
-        _ => strings::FLAWED_COUNT.fill(lang, &[("count", &count.to_string())]),
+        _ => fill!(strings::FLAWED_COUNT, lang, count),
     }
 }
 
 fn correct_count_label(count: usize, lang: Lang) -> String {
-    strings::CORRECT_COUNT.fill(lang, &[("count", &count.to_string())])
+    fill!(strings::CORRECT_COUNT, lang, count)
 }
 
 fn views(props: &TopBarProps) -> Html {

@@ -13,7 +13,7 @@ use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_labs::LAB_SUMMARIES;
 use featured::featured_runs;
 use open_run::OpenRun;
@@ -115,7 +115,7 @@ pub(crate) fn Home(props: &HomeProps) -> Html {
                 { search::view(&results, lang) }
                 if results.labs.is_empty() && results.lessons.is_empty() {
                     <div class="none">
-                        <p>{ strings::FOUND_NONE.fill(lang, &[("text", query.trim())]) }</p>
+                        <p>{ fill!(strings::FOUND_NONE, lang, text = query.trim()) }</p>
                         <button type="button" class="btn" onclick={clear}>{ strings::CLEAR.get(lang) }</button>
                     </div>
                 }
@@ -164,5 +164,5 @@ fn coding_link(lang: Lang) -> Html {
 /// Formats the number of labs, or of labs that match the query.
 fn count_label(found: usize, query: &str, lang: Lang) -> String {
     let text = if query.trim().is_empty() { strings::LABS_COUNT } else { strings::FOUND_COUNT };
-    text.fill(lang, &[("found", &found.to_string()), ("count", &LAB_SUMMARIES.len().to_string())])
+    fill!(text, lang, found, count = LAB_SUMMARIES.len())
 }

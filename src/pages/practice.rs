@@ -5,7 +5,7 @@ mod skill_list;
 
 use faultscope_controller::practice::{Request, Round};
 use faultscope_controller::url::Route;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_labs::{LabSummary, catalogue};
 use faultscope_practice::{PracticeLink, Response, Text};
 use gloo::events::EventListener;
@@ -169,7 +169,7 @@ fn load(ctx: &Context<PracticePage>, fragment: &str) -> Result<Content, Text> {
 }
 
 fn heading(round: &Round, lang: Lang) -> String {
-    strings::PRACTICE_HEADING.fill(lang, &[("skill", round.skill.title.get(lang))])
+    fill!(strings::PRACTICE_HEADING, lang, skill = round.skill.title.get(lang))
 }
 
 fn view_question(ctx: &Context<PracticePage>, lab: &'static LabSummary, round: &Round) -> Html {

@@ -4,7 +4,7 @@
 use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::view::diagram::hotspots::activate;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::Hotspot;
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::session::Session;
@@ -41,14 +41,14 @@ pub(crate) fn accessible_list(props: &PanelProps, hotspots: &[Hotspot]) -> Html 
             <ul>
                 { for nodes.into_iter().map(|item| row(item, props)) }
                 if omitted_nodes > 0 {
-                    <li key="more">{ strings::MORE_NODES.fill(lang, &[("count", &omitted_nodes.to_string())]) }</li>
+                    <li key="more">{ fill!(strings::MORE_NODES, lang, count = omitted_nodes) }</li>
                 }
             </ul>
             <p class="label">{ strings::MESSAGES.get(lang) }</p>
             <ul>
                 { for messages.into_iter().map(|item| row(item, props)) }
                 if omitted > 0 {
-                    <li key="more">{ strings::MORE_MESSAGES.fill(lang, &[("count", &count)]) }</li>
+                    <li key="more">{ fill!(strings::MORE_MESSAGES, lang, count) }</li>
                 }
             </ul>
             if !hotspots.is_empty() {
@@ -137,5 +137,5 @@ pub(crate) fn describe_message(session: &Session, flight: &InFlightMessage, lang
         (false, false) => strings::MESSAGE_IN_FLIGHT,
     };
     let time = format_time(flight.arrives_us.saturating_sub(session.now_us()));
-    text.fill(lang, &[("message", &message), ("from", &from), ("to", &to), ("time", &time)])
+    fill!(text, lang, message, from, to, time)
 }

@@ -4,7 +4,7 @@
 use faultscope_controller::intent::Intent;
 use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
@@ -56,8 +56,8 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
         html! {
             <li key={format!("{index} {}", scheduled.action)} class={(at_us > now_us).then_some("later")}>
                 <input class="field num" type="text" inputmode="decimal" autocomplete="off" aria-label={label} value={format_scaled(at_us, 3)} {onchange} />
-                <button type="button" class="action-text" onclick={seek} title={strings::ACTION_LIST_SEEK.fill(lang, &[("what", &description)])}>{ &description }</button>
-                <button type="button" class="close" onclick={remove} aria-label={strings::ACTION_LIST_REMOVE.fill(lang, &[("what", &description)])}>{ icon(Icon::Close) }</button>
+                <button type="button" class="action-text" onclick={seek} title={fill!(strings::ACTION_LIST_SEEK, lang, what = description)}>{ &description }</button>
+                <button type="button" class="close" onclick={remove} aria-label={fill!(strings::ACTION_LIST_REMOVE, lang, what = description)}>{ icon(Icon::Close) }</button>
             </li>
         }
     };
@@ -67,7 +67,7 @@ pub(super) fn ActionList(props: &PanelProps) -> Html {
             <h3 class="label">{ strings::ACTION_LIST_TITLE.get(lang) }</h3>
             if visible == 0 { <p class="note">{ strings::ACTION_LIST_EMPTY.get(lang) }</p> }
             <ol class="action-list">{ for (first..last).map(row) }</ol>
-            if hidden > 0 { <p class="note">{ strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]) }</p> }
+            if hidden > 0 { <p class="note">{ fill!(strings::MORE, lang, count = format_thousands(hidden as u64)) }</p> }
             <AddForm {now_us} {boot_steps} actions={actions.to_vec()} {lang} on_intent={on_intent.clone()} />
         </>
     }

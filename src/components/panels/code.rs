@@ -19,7 +19,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::{LocalizedText, describe_action_with_node};
+use faultscope_framework::lab::i18n::{LocalizedText, describe_action_with_node, fill};
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::run::session::Session;
@@ -226,11 +226,11 @@ impl Component for CodePanel {
                         <button type="button" class="btn code-measure" onclick={ctx.link().callback(|_| Msg::Measure)}>{ strings::CODE_MEASURE.get(lang) }</button>
                     }
                     if !session.run().actions().is_empty() {
-                        <button type="button" class="text-btn" onclick={clear}>{ strings::CODE_CLEAR_ACTIONS.fill(lang, &[("count", &action_count)]) }</button>
+                        <button type="button" class="text-btn" onclick={clear}>{ fill!(strings::CODE_CLEAR_ACTIONS, lang, count = action_count) }</button>
                     }
                 </div>
                 if self.is_too_large {
-                    <p class="found" role="alert">{ strings::CODE_TOO_LARGE.fill(lang, &[("max", &code_setting::MAX_SOURCE_BYTES.to_string())]) }</p>
+                    <p class="found" role="alert">{ fill!(strings::CODE_TOO_LARGE, lang, max = code_setting::MAX_SOURCE_BYTES) }</p>
                 }
                 <div class="code-report">{ check.map(|check| check.view(lang)).unwrap_or_default() }{ failure }</div>
                 { action_list(&session, ctx.props()) }

@@ -4,7 +4,7 @@ use faultscope_controller::intent::Intent;
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::command::resolve_recipient;
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, status_label};
+use faultscope_framework::lab::i18n::{Lang, fill, status_label};
 use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, Node, Status};
@@ -131,8 +131,9 @@ fn recipient_select(
         let name = session.node_name(*id, lang);
         let text = match state {
             Status::Up | Status::Absent => name,
-            other => strings::NODE_AND_STATUS
-                .fill(lang, &[("node", &name), ("status", status_label(*other).get(lang))]),
+            other => {
+                fill!(strings::NODE_AND_STATUS, lang, node = name, status = status_label(*other).get(lang))
+            }
         };
         html! { <option value={id.to_string()} selected={Some(*id) == recipient}>{ text }</option> }
     };
@@ -234,7 +235,7 @@ fn stepper(
     };
     let decremented = number.and_then(|number| number.checked_sub(1)).filter(|&number| number >= min);
     let incremented = number.and_then(|number| number.checked_add(1)).filter(|&number| number <= max);
-    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("what", title)]);
+    let label = |text: faultscope_framework::lab::i18n::LocalizedText| fill!(text, lang, what = title);
     html! {
         <span class="stepper">
             <button type="button" onclick={step_to(decremented)} disabled={decremented.is_none()} aria-label={label(strings::DECREMENT)}>{ icon(Icon::Minus) }</button>

@@ -7,7 +7,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::verdicts::verdict_label;
 use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::{BranchId, Session};
@@ -35,11 +35,11 @@ pub(crate) fn cost_table(
             { divergence_note(first, summary, lang, on_intent) }
             if !summary.omitted.is_empty() {
                 <p class="note bad" role="alert">
-                    { strings::NOT_APPLICABLE.fill(lang, &[("second", &summary.names[1]), ("what", &summary.omitted.join(" "))]) }
+                    { fill!(strings::NOT_APPLICABLE, lang, second = &summary.names[1], what = summary.omitted.join(" ")) }
                 </p>
             }
             <table class="compare">
-                <caption class="label">{ strings::COSTS.fill(lang, &[("time", &format_time(first.now_us()))]) }</caption>
+                <caption class="label">{ fill!(strings::COSTS, lang, time = format_time(first.now_us())) }</caption>
                 <thead><tr><td></td>{ for summary.names.iter().map(|name| html! { <th scope="col">{ name }</th> }) }</tr></thead>
                 <tbody>{ cost_rows(&first.statistics(), &second.statistics(), lang) }</tbody>
                 { verdict_rows(first, second, lang) }
@@ -62,8 +62,7 @@ fn divergence_note(
         return html! { <p class="note">{ strings::NOT_DIVERGED.get(lang) }</p> };
     };
     let at_us = first.run().index().get(step as usize).map_or_else(|| first.end_us(), |entry| entry.at_us);
-    let label =
-        strings::DIVERGED.fill(lang, &[("step", &format_thousands(step)), ("time", &format_time(at_us))]);
+    let label = fill!(strings::DIVERGED, lang, step = format_thousands(step), time = format_time(at_us));
     let seek = on_intent.reform(move |_: MouseEvent| Intent::SeekStep(step));
     html! {
         <p class="note">{ label }{ " " }<button type="button" class="link" onclick={seek}>{ strings::GO_TO_DIVERGENCE.get(lang) }</button></p>

@@ -4,7 +4,7 @@ use faultscope_controller::intent::Intent;
 use faultscope_controller::view::panels::context_actions::ContextAction;
 use faultscope_controller::view::panels::fault_forms;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::run::session::Session;
 use yew::prelude::*;
 
@@ -19,9 +19,8 @@ pub(super) fn button(
     lang: Lang,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let warning = fault_forms::fault_outside_model(session, &item.action).map(|kind| {
-        strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))])
-    });
+    let warning = fault_forms::fault_outside_model(session, &item.action)
+        .map(|kind| fill!(strings::OUTSIDE_FAULT_MODEL, lang, what = i18n::fault_kind_label(kind).get(lang)));
     let onclick = callback!([on_intent, action = item.action.clone()], move |_: MouseEvent| {
         on_intent.emit(Intent::Act(action.clone()));
     });

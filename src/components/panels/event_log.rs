@@ -14,7 +14,7 @@ use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
 };
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_log_time, format_thousands};
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
 use faultscope_framework::run::session::Session;
@@ -80,13 +80,12 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
 fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
     let (first, last) = search_range(session);
     let steps = |text: faultscope_framework::lab::i18n::LocalizedText| {
-        text.fill(
+        fill!(
+            text,
             lang,
-            &[
-                ("first", &format_thousands(first)),
-                ("last", &format_thousands(last)),
-                ("all", &format_thousands(session.len())),
-            ],
+            first = format_thousands(first),
+            last = format_thousands(last),
+            all = format_thousands(session.len())
         )
     };
     match (filter.is_empty(), filter.needs_replay()) {

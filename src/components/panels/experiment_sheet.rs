@@ -7,7 +7,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::experiment_form::ExperimentForm;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
@@ -261,8 +261,7 @@ fn render_status(status: &ExperimentStatus, lang: Lang) -> Html {
 }
 
 fn progress_label(completed: u64, total: u64, lang: Lang) -> String {
-    strings::MEASURED
-        .fill(lang, &[("played", &format_thousands(completed)), ("total", &format_thousands(total))])
+    fill!(strings::MEASURED, lang, played = format_thousands(completed), total = format_thousands(total))
 }
 
 fn table(rows: &[Vec<String>]) -> Html {

@@ -9,7 +9,7 @@ use faultscope_controller::view::panels::fault_forms::{
 };
 use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, ActiveFault};
 use yew::prelude::*;
@@ -281,7 +281,7 @@ fn apply_button(session: &Session, action: Option<Action>, lang: Lang, on_intent
                 <code>{ action_text }</code>
             </div>
             if let Some(kind) = unassumed {
-                <p class="outside-model">{ strings::OUTSIDE_FAULT_MODEL.fill(lang, &[("what", i18n::fault_kind_label(kind).get(lang))]) }</p>
+                <p class="outside-model">{ fill!(strings::OUTSIDE_FAULT_MODEL, lang, what = i18n::fault_kind_label(kind).get(lang)) }</p>
             }
         </>
     }

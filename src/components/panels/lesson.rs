@@ -7,7 +7,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString};
+use faultscope_framework::lab::i18n::{Lang, LocalizedString, fill};
 use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::run::lesson::Question;
 use faultscope_framework::run::lesson_progress::LessonProgress;
@@ -159,8 +159,7 @@ fn step_view(lesson: &LessonProgress, props: &LessonProps, cx: &RenderContext) -
     let (panel, lang) = (&props.panel, cx.lang);
     let (position, count) = (lesson.position(), lesson.lesson().steps.len());
     let template = if props.exercise.is_some() { strings::EXERCISE_STEP } else { strings::LESSON_PROGRESS };
-    let step_label =
-        template.fill(lang, &[("position", &(position + 1).to_string()), ("count", &count.to_string())]);
+    let step_label = fill!(template, lang, position = position + 1, count);
     let is_at_step = !lesson.is_in_transition();
     let has_goal = lesson.lesson().steps.get(position).is_some_and(|step| step.goal.is_some());
     html! {
@@ -352,7 +351,7 @@ fn lesson_list(lab: &'static Lab, cx: &RenderContext) -> Html {
             <ol>{ for core.into_iter().map(line) }</ol>
             if !more.is_empty() {
                 <details class="more more-lessons">
-                    <summary>{ strings::MORE_LESSONS.fill(cx.lang, &[("count", &more.len().to_string())]) }</summary>
+                    <summary>{ fill!(strings::MORE_LESSONS, cx.lang, count = more.len()) }</summary>
                     <ul>{ for more.iter().copied().map(line) }</ul>
                 </details>
             }

@@ -52,7 +52,7 @@ use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::exercise::ExerciseRules;
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::run::session::Session;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
@@ -91,5 +91,5 @@ pub(crate) struct PanelProps {
 /// Returns a node's name and id, such as "Bank A (n2)". Links and conditions refer to nodes by id.
 pub(crate) fn name_and_id(session: &Session, node: NodeId, lang: Lang) -> String {
     let (name, id) = (session.node_name(node, lang), session.display_id(node));
-    if name.ends_with(&id) { name } else { strings::NAME_AND_ID.fill(lang, &[("name", &name), ("id", &id)]) }
+    if name.ends_with(&id) { name } else { fill!(strings::NAME_AND_ID, lang, name, id) }
 }

@@ -5,7 +5,7 @@
 use faultscope_controller::intent::Intent;
 use faultscope_controller::url;
 use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
 use faultscope_framework::run::lesson_link;
@@ -151,8 +151,7 @@ pub(crate) fn Recorder(props: &PanelProps) -> Html {
 
 fn caption_row(index: usize, caption: &Caption, editor: &Editor, props: &PanelProps) -> Html {
     let (lang, at_us) = (props.lang, caption.at_us);
-    let label = strings::CAPTION_AT
-        .fill(lang, &[("number", &(index + 1).to_string()), ("time", &format_time(at_us))]);
+    let label = fill!(strings::CAPTION_AT, lang, number = index + 1, time = format_time(at_us));
     let oninput = editor.on_input(move |draft, value| {
         draft.captions.get_mut(index).into_iter().for_each(|caption| value.clone_into(&mut caption.text));
     });

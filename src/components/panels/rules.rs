@@ -10,7 +10,7 @@ use faultscope_controller::panes::Pane;
 use faultscope_controller::view::icon::Icon;
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::lab::Rule;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, Setting};
 use faultscope_framework::run::session::{Breakpoint, Session};
 use faultscope_sim::Payload;
@@ -71,7 +71,7 @@ fn rule_row(
     let (next, back) =
         (Intent::RunTo(Breakpoint::Rule(rule.id)), Intent::RewindTo(Breakpoint::Rule(rule.id)));
     let sentence = rule.sentence.get(lang);
-    let label = |text: faultscope_framework::lab::i18n::LocalizedText| text.fill(lang, &[("rule", sentence)]);
+    let label = |text: faultscope_framework::lab::i18n::LocalizedText| fill!(text, lang, rule = sentence);
     html! {
         <li class={classes!(is_active.then_some("active"), is_disabled.then_some("rule-disabled"))} aria-current={is_active.then_some("step")}
             data-rule={rule.id}>
@@ -117,7 +117,7 @@ fn rule_controls(
         html! {
             <>
                 <button type="button" class="btn" onclick={open}>{ icon(Icon::Play) }{ strings::SHOW_RULE_COUNTEREXAMPLE.get(lang) }</button>
-                <p class="muted">{ strings::RULE_VIOLATION.fill(lang, &[("property", title)]) }</p>
+                <p class="muted">{ fill!(strings::RULE_VIOLATION, lang, property = title) }</p>
             </>
         }
     });

@@ -3,7 +3,7 @@
 use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::view::icon::Icon;
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::run::session::Breakpoint;
 use yew::prelude::*;
 
@@ -80,7 +80,7 @@ fn stop_row(stop: Breakpoint, name: LocalizedText, props: &PanelProps) -> Html {
     let name = name.get(lang);
     let button = |intent: Intent, label: LocalizedText, glyph: Icon| {
         let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
-        let label = label.fill(lang, &[("what", name)]);
+        let label = fill!(label, lang, what = name);
         html! { <button type="button" class="btn" aria-label={label.clone()} title={label} {onclick}>{ icon(glyph) }</button> }
     };
     html! {

@@ -9,7 +9,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::search_form::{BOUNDS, Bound, BoundInputs, open_request, widened};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
@@ -111,12 +111,11 @@ pub(crate) fn SearchSheet(props: &PanelProps) -> Html {
     let stop = Callback::from(move |_: MouseEvent| cancel_flag.borrow().set(true));
     let is_running = matches!(*status, Status::Running(_));
     let step = format_thousands(props.handle.read().step());
-    let start_labels =
-        [strings::FROM_STEP.fill(lang, &[("step", &step)]), strings::FROM_VIOLATION.get(lang).to_owned()];
+    let start_labels = [fill!(strings::FROM_STEP, lang, step), strings::FROM_VIOLATION.get(lang).to_owned()];
     let position = &start_labels[usize::from(*near_violation)];
     html! {
         <Sheet title={strings::SEARCH.get(lang)} class="search" {lang} on_intent={props.on_intent.clone()}>
-            <p class="note">{ strings::SEARCH_NOTE.fill(lang, &[("position", position)]) }</p>
+            <p class="note">{ fill!(strings::SEARCH_NOTE, lang, position) }</p>
             <div class="bounds">{ for BOUNDS.iter().enumerate().map(|(position, bound)| bound_field(position, bound, &inputs, lang)) }</div>
             { binary_select("disks", strings::SEARCH_DISKS, [strings::DISKS_IMMEDIATE.get(lang), strings::DISKS_PENDING.get(lang)], &pending_writes, lang) }
             if has_counterexample {

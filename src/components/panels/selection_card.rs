@@ -4,7 +4,7 @@ use faultscope_controller::intent::{Intent, Overlay, Selection, Tab};
 use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::LocalizedText;
+use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::run::session::Session;
 use faultscope_sim::InFlightMessage;
 use yew::prelude::*;
@@ -83,7 +83,7 @@ fn node_content(session: &Session, id: NodeId, props: &PanelProps) -> Option<(St
             </ul>
         </>
     };
-    Some((strings::ACTIONS_OF.fill(props.lang, &[("what", &name)]), content))
+    Some((fill!(strings::ACTIONS_OF, props.lang, what = name), content))
 }
 
 fn no_move_note(props: &PanelProps) -> Html {
@@ -130,5 +130,5 @@ fn message_content(session: &Session, flight: &InFlightMessage, props: &PanelPro
             <ul class="context-actions">{ for actions.iter().map(|action| context_actions::button(session, action, props.lang, &props.on_intent)) }</ul>
         </>
     };
-    (strings::ACTIONS_OF.fill(props.lang, &[("what", name)]), content)
+    (fill!(strings::ACTIONS_OF, props.lang, what = name), content)
 }

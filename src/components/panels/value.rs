@@ -4,7 +4,7 @@
 use faultscope_controller::view::panels::value::{
     ItemDiff, diff_items, format_count, format_scalar, is_scalar, summarize, table_columns,
 };
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::format_thousands;
 use serde_json::{Map, Value};
 use yew::prelude::*;
@@ -175,7 +175,7 @@ fn collapsed(hidden: usize, lang: Lang, content: impl FnOnce() -> Html) -> Html 
     if hidden == 0 {
         return html! {};
     }
-    let more = strings::MORE.fill(lang, &[("count", &format_thousands(hidden as u64))]);
+    let more = fill!(strings::MORE, lang, count = format_thousands(hidden as u64));
     let omitted = hidden.saturating_sub(MAX_COLLAPSED_ITEMS);
     html! {
         <details class="fold">

@@ -11,7 +11,7 @@ use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use serde_json::Value;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -153,7 +153,7 @@ fn cause_steps(causes: &[(u64, String)]) -> Vec<u64> {
 fn status_text(status: &Status, lang: Lang) -> String {
     match status {
         Status::Ready => String::new(),
-        Status::Running(count) => strings::WHY_PROGRESS.fill(lang, &[("count", &count.to_string())]),
+        Status::Running(count) => fill!(strings::WHY_PROGRESS, lang, count),
         Status::Done { summary, .. } => summary.clone(),
         Status::Failed(reason) => reason.clone(),
     }

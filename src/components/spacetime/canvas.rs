@@ -11,7 +11,7 @@ use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{
@@ -730,7 +730,7 @@ impl SpacetimeCanvas {
                 frontier.set_time(&[node], at_us);
                 description = frontier.evaluate(&session).describe(&session, lang);
             }
-            strings::ANNOUNCE_FOCUS.fill(state.lang, &[("time", &format_time(at_us)), ("cone", &description)])
+            fill!(strings::ANNOUNCE_FOCUS, state.lang, time = format_time(at_us), cone = description)
         };
         self.paint();
         if let Some(node) = self.live_region.cast::<Node>() {
@@ -903,8 +903,8 @@ fn caption(state: &ViewState, session: &Session, window: TimeWindow) -> String {
     let steps = format_thousands(window.steps(session));
     match (&state.cone, state.chart()) {
         (Some((step, cone)), Some(_)) => describe_cone(session, *step, cone, state.lang),
-        (_, Some(_)) => strings::DETAIL_CAPTION.fill(state.lang, &[("steps", &steps)]),
-        (_, None) => strings::DENSITY_CAPTION.fill(state.lang, &[("steps", &steps)]),
+        (_, Some(_)) => fill!(strings::DETAIL_CAPTION, state.lang, steps),
+        (_, None) => fill!(strings::DENSITY_CAPTION, state.lang, steps),
     }
 }
 

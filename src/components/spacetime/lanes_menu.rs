@@ -2,7 +2,7 @@
 
 use faultscope_controller::view::spacetime::lanes::{LANE_MODES, LaneCommand, LaneMode, lane_mode};
 use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
 use faultscope_framework::run::session::Session;
 use web_sys::HtmlInputElement;
@@ -29,7 +29,7 @@ pub(super) fn menu(
         <>
             if hidden > 0 {
                 <button type="button" class="spacetime-hidden" onclick={unhide}>
-                    { strings::SHOW_HIDDEN.fill(lang, &[("count", &hidden.to_string())]) }
+                    { fill!(strings::SHOW_HIDDEN, lang, count = hidden) }
                 </button>
             }
             <Menu class="lanes-menu" trigger={html! { { strings::LANES.get(lang) } }}>
@@ -59,7 +59,7 @@ fn lane_item(
     lang: Lang,
     on_command: &Callback<LaneCommand>,
 ) -> Html {
-    let localize = |text: LocalizedText| text.fill(lang, &[("node", name)]);
+    let localize = |text: LocalizedText| fill!(text, lang, node = name);
     let shift = |down: bool, label: LocalizedText, path: &'static str| {
         let onclick = on_command.reform(move |_: MouseEvent| LaneCommand::Shift(node, down));
         html! {

@@ -17,7 +17,7 @@ use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::spacetime::gesture::{Gesture, GestureTracker};
 use faultscope_controller::view::spacetime::lanes::LaneCommand;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::render::spacetime::{LanePlacement, natural_order};
 use faultscope_scene::{Point, Theme};
 use gloo::events::{EventListener, EventListenerOptions};
@@ -246,7 +246,7 @@ impl SpaceTime {
             );
             html! {
                 <li key={id.clone()} {class} data-lane={id.clone()}
-                    title={strings::LANE_TOOLTIP.fill(lang, &[("node", &name)])}><span>{ &name }</span></li>
+                    title={fill!(strings::LANE_TOOLTIP, lang, node = name)}><span>{ &name }</span></li>
             }
         };
         html! {

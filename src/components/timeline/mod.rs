@@ -16,7 +16,7 @@ use faultscope_controller::view::timeline::marks::{
 };
 use faultscope_controller::view::timeline::scale::{Scale, format_tick};
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::session::{BranchId, Session};
 use faultscope_scene::ColorToken;
@@ -136,7 +136,7 @@ fn margins(class: ScreenClass) -> (f64, f64) {
 fn describe_cursor(session: &Session, marks: &[TimelineMark], lang: Lang) -> String {
     let (step, total) = (format_thousands(session.step()), format_thousands(session.len()));
     let time = format_time(session.now_us());
-    let position = strings::CURSOR_POSITION.fill(lang, &[("step", &step), ("all", &total), ("time", &time)]);
+    let position = fill!(strings::CURSOR_POSITION, lang, step, all = total, time);
     let at_cursor = marks.iter().filter(|mark| mark.at_us == session.now_us()).map(|mark| mark.label.clone());
     [position].into_iter().chain(at_cursor).collect::<Vec<_>>().join("; ")
 }

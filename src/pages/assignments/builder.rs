@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
 use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
 use yew::prelude::*;
 
@@ -170,7 +170,7 @@ fn chosen_items(list: &TaskList, draft: &Draft, lang: Lang, on_edit: &Callback<E
         html! {
             <li key={format!("{}.{}.{:?}", item.lab, item.id, std::mem::discriminant(&item.kind))}>
                 <div><span class="muted">{ loaded.lab.title.get(lang) }</span><p>{ title }</p>{ item_options(item, lang, on_edit) }</div>
-                <button type="button" class="btn" {onclick} aria-label={strings::BUILDER_REMOVE.fill(lang, &[("title", title)])}>{ "×" }</button>
+                <button type="button" class="btn" {onclick} aria-label={fill!(strings::BUILDER_REMOVE, lang, title)}>{ "×" }</button>
             </li>
         }
     });

@@ -1,7 +1,7 @@
 //! Choosing, dropping, reading and downloading files, and the section that exports and imports progress.
 
 use faultscope_assignment::{Error, MAX_FILE_BYTES, Progress};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use js_sys::{Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -91,8 +91,7 @@ pub(super) fn progress_section(
             [&progress.lessons, &progress.streaks].map(|it| it.split_whitespace().count().to_string());
         let count =
             (progress.assignments.works().count() + progress.assignments.assignments().count()).to_string();
-        strings::PROGRESS_IMPORTED
-            .fill(lang, &[("lessons", &lessons), ("skills", &skills), ("assignments", &count)])
+        fill!(strings::PROGRESS_IMPORTED, lang, lessons, skills, assignments = count)
     });
     let content = html! {
         <>

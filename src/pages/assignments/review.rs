@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultscope_assignment::{Answer, Gradebook, Place, Row, Scorecard, Status};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_practice::{Question, Response, Text};
 use faultscope_sim::RunSpec;
 use yew::prelude::*;
@@ -119,5 +119,5 @@ fn task_view(card: &Scorecard, row: usize, task: usize, lang: Lang) -> Html {
 }
 
 fn attempt_label(attempt: usize, lang: Lang) -> String {
-    strings::GRADING_ATTEMPT.fill(lang, &[("number", &(attempt + 1).to_string())])
+    fill!(strings::GRADING_ATTEMPT, lang, number = attempt + 1)
 }

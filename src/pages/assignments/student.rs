@@ -4,6 +4,7 @@ mod item;
 mod overview;
 
 use faultscope_assignment::{Answer, Error, Name, Place, Progress, Scorecard, Work};
+use faultscope_framework::lab::i18n::fill;
 use faultscope_practice::Response;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
@@ -130,7 +131,7 @@ impl Student {
         let assignment = &ctx.props().list.assignment;
         let work = match scorm::launch(assignment).and(self.card.as_ref()).map(Scorecard::work) {
             Some(own) => Some(progress.assignments.find(own).ok_or_else(|| {
-                strings::SCORM_OTHER_STUDENT.fill(ctx.props().page.lang, &[("name", &own.name.to_string())])
+                fill!(strings::SCORM_OTHER_STUDENT, ctx.props().page.lang, name = own.name)
             })?),
             None => progress.assignments.works().find(|work| work.assignment == *assignment),
         };

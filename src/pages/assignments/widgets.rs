@@ -1,7 +1,7 @@
 //! Markup that the assignment pages share.
 
 use faultscope_assignment::{Place, Points};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
@@ -137,5 +137,5 @@ pub(super) fn points(points: Option<Points>) -> String {
 
 /// Formats a score out of one point per task.
 pub(super) fn score(earned: Option<Points>, tasks: usize, lang: Lang) -> String {
-    strings::ASSIGNMENT_SCORE.fill(lang, &[("points", &points(earned)), ("max", &tasks.to_string())])
+    fill!(strings::ASSIGNMENT_SCORE, lang, points = points(earned), max = tasks)
 }

@@ -12,7 +12,7 @@ use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use yew::prelude::*;
 
@@ -127,7 +127,7 @@ impl LabPage {
             <section class={classes!("diagram", summary.is_some().then_some("side-by-side"))} aria-label={strings::DIAGRAM.get(lang)} data-tool={tool.map(tool_name)}>
                 if !is_on_call && exercise.is_none() { { fault_bar(&panel, tool) } }
                 <canvas class="diagram-canvas" ref={self.diagrams.main.canvas.node.clone()} role="img"
-                    aria-label={strings::CANVAS_LABEL.fill(lang, &[("label", label)])} />
+                    aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                 <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                 if is_on_call {
                     <LazyPanel view={LazyView::Console(panel)} />
@@ -172,7 +172,7 @@ impl LabPage {
         let (Some(summary), Some(comparison)) = (summary, &self.diagrams.comparison) else {
             return Html::default();
         };
-        let label = strings::COMPARISON_DIAGRAM_LABEL.fill(lang, &[("label", label)]);
+        let label = fill!(strings::COMPARISON_DIAGRAM_LABEL, lang, label);
         html! {
             <>
                 <canvas class="diagram-canvas other" ref={comparison.canvas.node.clone()} role="img" aria-label={label} />

@@ -22,7 +22,7 @@ use faultscope_sim::{
     ActiveFault, Evidence, FaultKind, MonitorStatus, Property, PropertyKind, SimState, World,
 };
 
-use crate::lab::i18n::{Lang, LocalizedText};
+use crate::lab::i18n::{Lang, LocalizedText, fill};
 use crate::lab::obligation::waiting_since_us;
 use crate::lab::request_liveness::{self, StallReason};
 use crate::lab::schema::Settings;
@@ -242,13 +242,13 @@ impl PropertyVerdict {
     pub fn reason(&self, lang: Lang) -> Option<String> {
         Some(match self {
             Self::Unmet { quiet_us: Some(quiet_us) } => {
-                strings::REASON_STABLE.fill(lang, &[("time", &format_seconds(*quiet_us))])
+                fill!(strings::REASON_STABLE, lang, time = format_seconds(*quiet_us))
             }
             Self::Unmet { quiet_us: None } => strings::REASON_QUIESCENT.get(lang).to_owned(),
             Self::Inconclusive(reason) => reason.describe(lang),
             Self::GaveUp { states: 0, .. } => strings::REASON_STALE_REPLY.get(lang).to_owned(),
             Self::GaveUp { states, .. } => {
-                strings::REASON_STATE_LIMIT.fill(lang, &[("count", &states.to_string())])
+                fill!(strings::REASON_STATE_LIMIT, lang, count = states)
             }
             _ => return None,
         })
@@ -261,8 +261,12 @@ impl InconclusiveReason {
         match self {
             Self::ManualSchedule => strings::REASON_MANUAL.get(lang).to_owned(),
             Self::FaultActive(fault) => describe_active_fault(fault, lang),
-            Self::TooSoon { quiet_us, needed_us } => strings::REASON_TOO_SOON
-                .fill(lang, &[("quiet", &format_seconds(quiet_us)), ("needed", &format_seconds(needed_us))]),
+            Self::TooSoon { quiet_us, needed_us } => fill!(
+                strings::REASON_TOO_SOON,
+                lang,
+                quiet = format_seconds(quiet_us),
+                needed = format_seconds(needed_us)
+            ),
             Self::Vacuous => strings::REASON_VACUOUS.get(lang).to_owned(),
             Self::NoRequests => strings::REASON_NO_COMMANDS.get(lang).to_owned(),
             Self::RequestsAbandoned => strings::REASON_CALLER_CRASHED.get(lang).to_owned(),
@@ -274,8 +278,7 @@ impl InconclusiveReason {
 pub fn explain_verdict(verdict: &PropertyVerdict, cause: Option<&StallReason>, lang: Lang) -> Option<String> {
     let reason = verdict.reason(lang);
     let Some(cause) = cause.map(|cause| cause.describe(lang)) else { return reason };
-    let both =
-        |reason: String| strings::REASON_WITH_CAUSE.fill(lang, &[("cause", &cause), ("reason", &reason)]);
+    let both = |reason: String| fill!(strings::REASON_WITH_CAUSE, lang, cause, reason);
     Some(reason.map_or_else(|| cause.clone(), both))
 }
 
@@ -293,7 +296,7 @@ fn describe_active_fault(fault: ActiveFault, lang: Lang) -> String {
         ActiveFault::Lossy => (strings::REASON_LOSSY, None),
     };
     let node = node.map(|node| node.to_string()).unwrap_or_default();
-    text.fill(lang, &[("node", &node)])
+    fill!(text, lang, node)
 }
 
 /// Returns the verdict on `property` at the session's last simulated step.

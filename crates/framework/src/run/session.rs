@@ -34,7 +34,7 @@ use crate::lab::config_builder::{
     build_config, is_inapplicable_setting, overridden_settings, parse_settings, validate_action,
     validate_actions,
 };
-use crate::lab::i18n::{self, Lang, LocalizedText};
+use crate::lab::i18n::{self, Lang, LocalizedText, fill};
 use crate::lab::open_error::OpenError;
 use crate::lab::schema::{Setting, Settings, with_presets};
 use crate::lab::units::format_seconds;
@@ -137,19 +137,21 @@ impl SessionEvent {
     pub fn message(&self, lang: Lang) -> String {
         match self {
             Self::BehaviorChanged => strings::NOTICE_FINGERPRINT.get(lang).to_owned(),
-            Self::BranchDropped(_, title) => strings::NOTICE_BRANCH_EVICTED
-                .fill(lang, &[("limit", &MAX_BRANCHES.to_string()), ("name", title.get(lang))]),
+            Self::BranchDropped(_, title) => {
+                fill!(strings::NOTICE_BRANCH_EVICTED, lang, limit = MAX_BRANCHES, name = title.get(lang))
+            }
             Self::InapplicableSetting(key, variant) => {
-                strings::NOTICE_UNUSED_SETTING.fill(lang, &[("key", key), ("variant", variant)])
+                fill!(strings::NOTICE_UNUSED_SETTING, lang, key, variant)
             }
             Self::OverriddenSetting([setting, other]) => {
-                strings::NOTICE_OVERRIDDEN_SETTING.fill(lang, &[("setting", setting), ("other", other)])
+                fill!(strings::NOTICE_OVERRIDDEN_SETTING, lang, setting, other)
             }
             Self::FieldsDropped(parts) => {
-                strings::NOTICE_LINK_RECOVERED.fill(lang, &[("what", &parts.join(" "))])
+                fill!(strings::NOTICE_LINK_RECOVERED, lang, what = parts.join(" "))
             }
-            Self::ActionNotReached { at_us, steps } => strings::NOTICE_DISTANT_ACTION
-                .fill(lang, &[("time", &format_seconds(*at_us)), ("steps", &steps.to_string())]),
+            Self::ActionNotReached { at_us, steps } => {
+                fill!(strings::NOTICE_DISTANT_ACTION, lang, time = format_seconds(*at_us), steps)
+            }
         }
     }
 }
@@ -706,7 +708,7 @@ impl Session {
         if matches!(step.kind, StepKind::Deliver | StepKind::Durable) {
             return notes;
         }
-        strings::EVENT_WITH_NOTES.fill(lang, &[("event", &description), ("notes", &notes)])
+        fill!(strings::EVENT_WITH_NOTES, lang, event = description, notes)
     }
 
     fn describe_trigger(&self, step: &Step, lang: Lang) -> String {

@@ -7,7 +7,7 @@ use super::{Cause, CauseFactor, CauseSearch, CounterfactualEdit, Explanation, ap
 use crate::analysis::shrink::repairs;
 use crate::analysis::verdict::{PropertyVerdict, evaluate_property};
 use crate::lab::Correctness;
-use crate::lab::i18n::Lang;
+use crate::lab::i18n::{Lang, fill};
 use crate::lab::schema::{SettingValue, Unit};
 use crate::lab::units::{format_millis, format_scaled};
 use crate::strings;
@@ -32,7 +32,7 @@ impl CauseSearch {
             _ if matches!(self.verdict, PropertyVerdict::Unmet { .. }) => strings::EXPLAIN_VERIFIED_LIVENESS,
             _ => strings::EXPLAIN_VERIFIED_SAFETY,
         };
-        text.fill(lang, &[("count", &explanation.replays.to_string())])
+        fill!(text, lang, count = explanation.replays)
     }
 
     /// Returns the counterfactual run spec with `cause` removed.
@@ -48,8 +48,11 @@ impl CauseSearch {
             cause.factors.iter().map(|factor| self.describe_factor(factor, lang)).collect();
         let description = match &description[..] {
             [only] => only.clone(),
-            _ => strings::EXPLAIN_ALTERNATIVES
-                .fill(lang, &[("all", &description.join(strings::CLAUSE_SEPARATOR.get(lang)))]),
+            _ => fill!(
+                strings::EXPLAIN_ALTERNATIVES,
+                lang,
+                all = description.join(strings::CLAUSE_SEPARATOR.get(lang))
+            ),
         };
         to_sentence(&description, lang)
     }
@@ -59,7 +62,7 @@ impl CauseSearch {
             CounterfactualEdit::RemoveAction(scheduled) => self.describe_action(factor.step, scheduled, lang),
             CounterfactualEdit::KeepWrites { crash, .. } => {
                 let node = crash.action.node().map(|node| node.to_string()).unwrap_or_default();
-                strings::EXPLAIN_LOST_WRITE.fill(lang, &[("node", &node)])
+                fill!(strings::EXPLAIN_LOST_WRITE, lang, node)
             }
             CounterfactualEdit::DropMessage(_) | CounterfactualEdit::DeliverMessage(_) => {
                 self.describe_step_at(factor.step, lang)
@@ -83,7 +86,7 @@ impl CauseSearch {
             Action::Restart(_) => strings::EXPLAIN_RESTART,
             _ => strings::EXPLAIN_UNTIL,
         };
-        text.fill(lang, &[("what", &detail), ("time", &format_millis(repair.time.at_us))])
+        fill!(text, lang, what = detail, time = format_millis(repair.time.at_us))
     }
 
     /// Describes a step, including its node and incoming message.
@@ -113,7 +116,7 @@ impl CauseSearch {
             StepKind::Fault if step.node.is_some() => strings::EXPLAIN_NODE_EVENT,
             _ => strings::EXPLAIN_NODE_ACTION,
         };
-        let description = text.fill(lang, &[("node", &node), ("what", &detail), ("from", &from)]);
+        let description = fill!(text, lang, node, what = detail, from);
         let includes_notes =
             !matches!(step.kind, StepKind::Deliver | StepKind::Lost | StepKind::Command | StepKind::Timer);
         if includes_notes || step.notes.is_empty() {
@@ -121,7 +124,7 @@ impl CauseSearch {
         }
         let notes: Vec<String> = step.notes.iter().map(|note| variant.describe_note(note, lang)).collect();
         let notes = notes.join(strings::CLAUSE_SEPARATOR.get(lang));
-        strings::EXPLAIN_WITH_NOTES.fill(lang, &[("cause", &description), ("notes", &notes)])
+        fill!(strings::EXPLAIN_WITH_NOTES, lang, cause = description, notes)
     }
 
     fn describe_setting(&self, key: &str, lang: Lang) -> String {
@@ -142,7 +145,7 @@ impl CauseSearch {
         let value = self.session.settings().get(key).map(format).unwrap_or_default();
         let default = schema.map(|setting| format(setting.default_value())).unwrap_or_default();
         let title = schema.map_or(key, |setting| setting.title.get(lang));
-        strings::EXPLAIN_SETTING.fill(lang, &[("title", title), ("value", &value), ("default", &default)])
+        fill!(strings::EXPLAIN_SETTING, lang, title, value, default)
     }
 
     fn describe_missing_rule(&self, variant: &str, lang: Lang) -> String {
@@ -155,7 +158,7 @@ impl CauseSearch {
         let has_rule =
             self.correct_alternatives.iter().any(|other| other.variant == variant && other.has_rule);
         let text = if has_rule { strings::EXPLAIN_MISSING_RULE } else { strings::EXPLAIN_OTHER_DESIGN };
-        text.fill(lang, &[("flaw", flaw), ("title", title)])
+        fill!(text, lang, flaw, title)
     }
 }
 
@@ -181,5 +184,5 @@ fn describe_partition(from: &[NodeId], to: &[NodeId], one_way: bool, lang: Lang)
         (true, true) => strings::EXPLAIN_ONE_WAY_ISOLATION,
         (true, false) => strings::EXPLAIN_ONE_WAY_PARTITION,
     };
-    text.fill(lang, &[("from", &list(from)), ("to", &list(to))])
+    fill!(text, lang, from = list(from), to = list(to))
 }
