@@ -1,32 +1,26 @@
 //! The root component, which routes between the pages and owns the language and theme.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{HistoryInput, Intent, ThemeChoice};
+use faultscope_controller::intent::{HistoryInput, ThemeChoice};
 use faultscope_controller::url::{Route, expand_lab_id};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue;
-use faultscope_scene::Theme;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::DragEvent;
-use yew::prelude::*;
 
 use crate::components::binary_card::{BinaryProps, BinaryRequest};
 use crate::components::error_card::{LoadFailure, load_failure_card};
 use crate::components::history_dialog::HistoryProps;
 use crate::components::import::{ImportSource, SharedRunError};
 use crate::components::lazy_history;
+use crate::lazy;
 use crate::lazy::LazyPage;
 use crate::page_context::{PageContext, PageProps, SharedRun};
 use crate::pages::home::HomeProps;
 use crate::pages::lazy_runs;
 use crate::platform::events::dropped_files;
 use crate::platform::route::UrlWriter;
-use crate::platform::{embed, host, panic_screen, route};
+use crate::platform::{embed, panic_screen};
+use crate::prelude::*;
 use crate::state::preferences;
-use crate::{lazy, strings};
 
 /// The page being displayed.
 enum Page {

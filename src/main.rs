@@ -9,6 +9,7 @@ mod lazy;
 mod page_context;
 mod pages;
 mod platform;
+mod prelude;
 mod shortcuts;
 mod site_content;
 mod state;

@@ -1,21 +1,19 @@
 //! The card that loads a compiled program, from the user's file or from storage, and then opens its run.
 
-use faultscope_controller::intent::{ErasedValue, Intent};
+use faultscope_controller::intent::ErasedValue;
 use faultscope_controller::program::binary::{first_run, replace_program, run_for_file};
 use faultscope_controller::view::import::missing_binary;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, LocalizedText, fill};
+use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_labs::catalogue::{self, CODING_LAB, binary};
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Element, File};
-use yew::prelude::*;
+use web_sys::File;
 
 use crate::components::binary_picker::binary_picker;
 use crate::components::error_card::LoadFailure;
 use crate::page_context::SharedRun;
-use crate::platform::{binary_store, host};
-use crate::strings;
+use crate::platform::binary_store;
+use crate::prelude::*;
 
 /// A file that is ready to run.
 pub(crate) struct Loaded {

@@ -1,11 +1,9 @@
 //! The button that chooses a compiled program.
 
-use std::rc::Rc;
+use faultscope_controller::intent::ErasedValue;
 
-use faultscope_controller::intent::{ErasedValue, Intent};
-use yew::prelude::*;
-
-use crate::platform::events::{callback, take_files};
+use crate::platform::events::take_files;
+use crate::prelude::*;
 
 /// Renders a file picker. It accepts any file, since `go build` adds no extension.
 pub(crate) fn binary_picker(class: &'static str, label: &'static str, on_intent: &Callback<Intent>) -> Html {

@@ -1,16 +1,12 @@
 //! A lab's direct controls: the buttons, sliders, switches and text fields next to its diagram.
 
-use faultscope_controller::intent::Intent;
 use faultscope_framework::lab::control::{Control, ControlKind, SwitchOption};
 use faultscope_framework::lab::schema::{SettingValue, Unit};
-use faultscope_framework::lab::units::{format_scaled, format_thousands, format_time};
-use faultscope_framework::run::session::Session;
+use faultscope_framework::lab::units::format_scaled;
 use faultscope_sim::Action;
-use yew::prelude::*;
 
 use crate::components::panels::PanelProps;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`DirectControls`].
 #[derive(Clone, PartialEq, Properties)]

@@ -2,29 +2,20 @@
 //!
 //! The work runs on the main thread in slices of a few milliseconds, and stops when the dialog closes.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::intent::{HistoryInput, Intent};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
+use faultscope_controller::intent::HistoryInput;
 use faultscope_history::stored::{Judge, StoredRun, model_named};
 use faultscope_history::workload::transactions::Model;
 use faultscope_history::{Checker, Contents, DEFAULT_BUDGET, ReadError, Reader, Verdict};
 use faultscope_history_view::{Origin, Report, RunHistory, StoredReport, Window, describe_error};
-use faultscope_scene::{SvgOptions, Theme, svg};
+use faultscope_scene::{SvgOptions, svg};
 use gloo::events::EventListener;
 use gloo::timers::future::TimeoutFuture;
 use js_sys::{Date, Function, Reflect, Uint8Array};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Element, File, HtmlInputElement, HtmlSelectElement};
-use yew::prelude::*;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{File, HtmlInputElement, HtmlSelectElement};
 
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The longest time for which one slice of work blocks the page, in milliseconds.
 const SLICE_MS: f64 = 12.0;

@@ -1,15 +1,10 @@
 //! The button that chooses a history file to check.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
 
 use crate::components::icons::icon;
-use crate::platform::events::{callback, take_files};
-use crate::strings;
+use crate::platform::events::take_files;
+use crate::prelude::*;
 
 /// Renders a file picker and its description. It accepts any file, since histories have many extensions.
 pub(crate) fn history_picker(lang: Lang, on_intent: &Callback<Intent>) -> Html {

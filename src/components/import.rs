@@ -1,10 +1,7 @@
 //! Reads the run, history or compiled program in a file or pasted text.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::view::import::{is_binary, is_history, validate_spec};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson};
 use faultscope_labs::catalogue;
@@ -12,9 +9,9 @@ use faultscope_sim::MAX_SPEC_BYTES;
 use js_sys::Uint8Array;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
-use yew::prelude::*;
 
 use super::error_card::{InvalidRun, LoadFailure, invalid_run_card};
+use crate::prelude::*;
 
 /// User input from which to import a run.
 pub(crate) enum ImportSource {

@@ -5,12 +5,9 @@
 
 use faultscope_controller::view::lab_link::Destination;
 use faultscope_labs::catalogue;
-use wasm_bindgen_futures::spawn_local;
-use web_sys::Element;
-use yew::prelude::*;
 
-use crate::platform::events::callback;
-use crate::platform::{embed, route};
+use crate::platform::embed;
+use crate::prelude::*;
 
 /// Renders a link to a part of a lab.
 pub(crate) fn lab_link(lab: &'static str, to: Destination, class: &'static str, content: Html) -> Html {

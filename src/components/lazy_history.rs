@@ -1,12 +1,10 @@
 //! Lazy loading of the history checker and its dialog.
 
-use std::cell::Cell;
-
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
-use yew::prelude::*;
 
 use super::history_dialog::{HistoryDialog, HistoryProps};
+use crate::prelude::*;
 
 type HistoryRenderer = fn(HistoryProps) -> Html;
 

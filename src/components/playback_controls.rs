@@ -1,19 +1,12 @@
 //! Playback controls: play and step buttons, the cursor readout, the speed slider and run-to buttons.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{Intent, Overlay};
 use faultscope_controller::speed::{DEFAULT_SPEED, FASTEST, SLOWEST, factor, format_speed, next_preset};
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::pacing::FastForward;
 use faultscope_framework::run::session::Breakpoint;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
 use crate::components::playhead::Playhead;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The inputs of the playback controls.
 pub(crate) struct PlaybackControlsProps {

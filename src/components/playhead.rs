@@ -1,13 +1,12 @@
 //! The playhead and the time and step readouts. Yew renders them once, and each frame updates the DOM
 //! directly.
 
-use std::cell::{Cell, RefCell};
-
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::units::{format_thousands, format_time_parts};
-use faultscope_framework::run::session::Session;
-use web_sys::{Element, Node};
+use faultscope_framework::lab::units::format_time_parts;
+use web_sys::Node;
 use yew::NodeRef;
+
+use crate::prelude::*;
 
 /// References to the elements that track the cursor.
 #[derive(Default)]

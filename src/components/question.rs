@@ -4,24 +4,15 @@ mod feedback;
 mod figure;
 mod replay;
 
-use std::rc::Rc;
-
 use faultscope_controller::practice::Draft;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
 use faultscope_practice::{Answer, ChoiceState, Picture, Question, Response};
-use faultscope_scene::Theme;
 pub(crate) use feedback::state_badge;
 use figure::FigureView;
 use replay::ReplayView;
-use web_sys::Element;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::platform::events::field_value;
-use crate::platform::{focus, styles};
-use crate::strings;
+use crate::platform::styles;
+use crate::prelude::*;
 
 /// Loads the styles of questions and of the *Practice* page.
 pub(crate) fn adopt_styles() {

@@ -2,15 +2,11 @@
 
 use std::ops::Range;
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_practice::export::Quiz;
 use faultscope_skills::skills;
-use yew::prelude::*;
 
-use crate::platform::events::field_value;
 use crate::platform::{files, styles};
-use crate::strings;
+use crate::prelude::*;
 
 /// The greatest number of questions per skill. They are generated on the main thread.
 const MAX_COUNT: u64 = 100;

@@ -1,13 +1,9 @@
 //! The lab page's header: the lab's title, the variant picker and page-wide controls.
 
-use faultscope_controller::intent::{Intent, Overlay, ThemeChoice};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use yew::prelude::*;
+use faultscope_framework::lab::{Correctness, Variant};
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::icons::icon;
@@ -15,7 +11,7 @@ use crate::components::panels::variants::{correctness_icon, split_by_correctness
 use crate::components::panels::{Menu, legend_sheet};
 use crate::components::view_switch::view_switch;
 use crate::platform::lab_views;
-use crate::strings;
+use crate::prelude::*;
 
 /// The inputs of [`top_bar`].
 pub(crate) struct TopBarProps {

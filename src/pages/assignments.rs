@@ -20,14 +20,13 @@ mod widgets;
 use std::sync::Arc;
 
 use faultscope_assignment::{Place, TaskList};
-use yew::prelude::*;
 
 use self::index::Index;
 use self::student::Student;
 use self::teacher::Teacher;
 use crate::page_context::PageProps;
-use crate::platform::{focus, host, route, styles};
-use crate::strings;
+use crate::platform::styles;
+use crate::prelude::*;
 
 /// Properties of the student's and the teacher's page of one assignment.
 #[derive(Clone, PartialEq, Properties)]

@@ -8,27 +8,21 @@ mod preview;
 mod search;
 
 use cards::lab_cells;
-use faultscope_controller::intent::{Intent, ThemeChoice};
+use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::lab_summary;
 use faultscope_controller::view::home::search::{SearchResults, card_index};
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_labs::LAB_SUMMARIES;
 use featured::featured_runs;
 use open_run::OpenRun;
 use search::{destination, fetch_index};
-use wasm_bindgen_futures::spawn_local;
-use web_sys::Element;
-use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
 use crate::components::lab_link;
-use crate::platform::events::{callback, field_value};
+use crate::prelude::*;
 use crate::site_content::has_static_pages;
-use crate::strings;
 
 /// Properties of [`Home`].
 #[derive(Clone, PartialEq, Properties)]

@@ -3,18 +3,16 @@
 
 mod run_loader;
 
-use std::cell::Cell;
 use std::pin::Pin;
 
-use faultscope_controller::intent::Intent;
 use faultscope_labs::catalogue::ChunkLoadError;
 use wasm_split_helpers::wasm_split;
-use yew::prelude::*;
 
 use crate::components::binary_card::BinaryProps;
 use crate::components::error_card::LoadFailure;
 use crate::components::import::{ImportFailure, ImportSource, SharedRunError};
 use crate::page_context::SharedRun;
+use crate::prelude::*;
 
 /// A boxed future that need not be `Send`.
 type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;

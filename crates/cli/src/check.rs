@@ -2,26 +2,24 @@
 //! for each violated one.
 
 use std::collections::BTreeMap;
-use std::io::Write;
 
 use faultscope_framework::analysis::assumptions::{self, AssumptionViolation};
 use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::swarm::SwarmResult;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
-use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::Correctness;
 use faultscope_framework::lab::open_error::OpenError;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_framework::render::export::property_kind_name;
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{Session, with_display_ids};
-use faultscope_sim::{PropertyKind, RunSpec};
+use faultscope_framework::run::session::with_display_ids;
+use faultscope_sim::PropertyKind;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
-use serde_json::{Map, Value, json};
+use serde_json::Map;
 
 use crate::arguments::{CheckArgs, FaultsArg};
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::{program, progress, run};
 
 /// The results for one property across all runs.

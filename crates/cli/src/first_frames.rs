@@ -15,23 +15,17 @@
 //!
 //! `LAB/lessons/ID.json` is a lesson bundle with only that lesson, which the app then needs before it can paint.
 
-use std::io::Write;
-
 use faultscope_core::NodeId;
+use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, LessonSource};
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::lesson_progress::LessonProgress;
 use faultscope_framework::run::opening;
 use faultscope_framework::run::playback::{Playback, PlaybackTarget};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::{HitTarget, Mark, Point, Shape, SvgOptions, Theme, svg};
-use faultscope_sim::RunSpec;
 use rayon::prelude::*;
-use serde_json::json;
 
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::strings;
 
 /// A name, and a width and height in CSS pixels.

@@ -6,27 +6,22 @@ mod submissions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::io::Write;
-use std::path::Path;
 
 use faultscope_assignment::exercise::candidate_seeds;
 use faultscope_framework::analysis::counterexample_lessons;
 use faultscope_framework::analysis::grade::{Assignment, Grade};
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::{ImportError, check_size, spec_from_bytes};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::link;
 use faultscope_labs::LABS;
 use faultscope_labs::catalogue::lab_of;
-use faultscope_sim::{RunSpec, hash_text};
+use faultscope_sim::hash_text;
 use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
-use serde_json::json;
 
 use self::submissions::{Submission, load_submissions};
 use crate::arguments::{GradeArgs, GradeFormat};
-use crate::error::{CliError, CliOutcome};
 use crate::input::{load_lesson, read_file};
+use crate::prelude::*;
 use crate::{program, strings};
 
 /// The number of replacement seeds to try when the lesson's claims fail under a student's seed.

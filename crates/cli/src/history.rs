@@ -4,20 +4,17 @@
 mod stored;
 
 use std::fs;
-use std::io::Write;
-use std::path::Path;
 
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_history::{
     Assumption, Call, Checker, Contents, History, Operation, Outcome, ReadError, ReadErrorKind, Reader,
     Value, Verdict, check,
 };
 use faultscope_history_view::{Origin, Report, RunHistory, describe_error};
 use faultscope_scene::{SvgOptions, svg};
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
 use crate::arguments::HistoryArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::{input, run};
 
 /// The width of the picture, in pixels.

@@ -2,13 +2,12 @@
 
 use std::fmt::Display;
 use std::io::Read;
-use std::path::Path;
 use std::{fs, io};
 
 use faultscope_framework::lab::cli_tool;
 use faultscope_framework::lab::i18n::closest_match;
 
-use crate::error::CliError;
+use crate::prelude::*;
 use crate::suggestions::{format_invocation, invocation_for};
 
 /// The maximum size of a list, script or lesson file.

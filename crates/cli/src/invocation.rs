@@ -3,11 +3,10 @@
 use std::env;
 
 use clap::{CommandFactory, FromArgMatches};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::LABS;
 
 use crate::arguments::{Command, CommandLine};
-use crate::error::CliError;
+use crate::prelude::*;
 use crate::{suggestions, unused_options};
 
 /// The result of parsing the command line.

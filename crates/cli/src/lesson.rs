@@ -1,24 +1,20 @@
 //! `faultscope lesson`: prints or exports lessons and verifies their claims.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::exercise_trials::Trials;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::{self, Answers};
 use faultscope_framework::run::lesson::{Lesson, LessonError, Player, Question, unchecked_numerals};
 use faultscope_framework::run::lesson_link;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use faultscope_framework::run::session::Session;
 use faultscope_labs::catalogue;
 
 use crate::arguments::{LessonArgs, LessonFormat};
-use crate::error::{CliError, CliOutcome};
 use crate::exercise::print_trials;
 use crate::input::{load_lesson, read_file};
 use crate::lesson_pacing;
 use crate::markdown::{self, BlockContent};
+use crate::prelude::*;
 use crate::run::render_options;
 use crate::suggestions::format_invocation;
 

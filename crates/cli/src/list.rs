@@ -1,16 +1,13 @@
 //! `faultscope labs`: lists the lab catalogue.
 
-use std::io::Write;
-
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::lab::schema::{CommandSchema, CommandTarget, Setting, Settings, Unit};
-use faultscope_framework::lab::{Correctness, Lab, Variant, i18n, properties};
+use faultscope_framework::lab::{Correctness, Variant, i18n, properties};
 use faultscope_framework::render::export::property_kind_name;
-use serde_json::{Value, json};
 
 use crate::arguments::LabsArgs;
-use crate::error::{CliError, CliOutcome};
 use crate::glossary::{self, ParsedLesson, Term};
+use crate::prelude::*;
 use crate::run::unknown_lab_error;
 
 /// Prints the catalogue, or the details of one lab.

@@ -22,6 +22,7 @@ mod lesson;
 mod lesson_pacing;
 mod list;
 mod markdown;
+mod prelude;
 mod program;
 mod progress;
 mod quiz;

@@ -1,15 +1,13 @@
 //! Finds the fenced `faultscope` blocks of a Markdown file, and reads them as `static/fault-scope.js` does.
 
-use std::path::Path;
-
 use faultscope_framework::lab::cli_tool::unknown_name_message;
 use faultscope_framework::lab::units::parse_scaled;
 use faultscope_framework::run::{import, lesson};
 use faultscope_practice::PracticeLink;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 
-use crate::error::CliError;
 use crate::input::{load_lesson, read_file};
+use crate::prelude::*;
 
 /// The attributes of `<fault-scope>` that only a block without steps may set.
 const RUN_ATTRIBUTES: &[&str] =

@@ -3,28 +3,24 @@
 pub(crate) mod file;
 
 use std::fs;
-use std::io::Write;
 use std::ops::Range;
-use std::path::Path;
 
 use faultscope_assignment::program::{LevelTotals, describe_result};
 use faultscope_framework::analysis::program::{
     CheckPlan, DEFAULT_DURATION_US, FailureReport, FaultLevel, Measurement, trials,
 };
 use faultscope_framework::analysis::shrink::ShrunkRun;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::operation_cost::OperationCost;
 use faultscope_framework::lab::{code_setting, linearizability};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{NodeRoles, Session};
+use faultscope_framework::run::session::NodeRoles;
 use faultscope_practice::text::Localize;
-use faultscope_sim::{RunSpec, ScheduledAction};
+use faultscope_sim::ScheduledAction;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
-use serde_json::{Value, json};
 
 use self::file::Submitted;
 use crate::arguments::{CheckArgs, FaultsArg};
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::progress;
 
 /// The number of seeds that run in parallel before looking for a violation. It is fixed so that the output does not

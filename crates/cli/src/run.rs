@@ -1,26 +1,23 @@
 //! `faultscope run`: simulates one run and prints it in the requested format.
 
-use std::io::Write;
-use std::path::Path;
-
 use faultscope_framework::analysis::check::Trial;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
 use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::{Lang, excerpt};
+use faultscope_framework::lab::i18n::excerpt;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::lab::{Variant, config_builder};
 use faultscope_framework::render::export::AnimationOptions;
 use faultscope_framework::render::spacetime::{DEFAULT_WINDOW_US, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
-use faultscope_framework::run::session::{Session, SessionEvent};
+use faultscope_framework::run::session::SessionEvent;
 use faultscope_framework::run::step_range::StepRange;
 use faultscope_framework::run::{import, link};
 use faultscope_labs::{LABS, catalogue};
-use faultscope_sim::{MAX_SPEC_BYTES, RunSpec};
+use faultscope_sim::MAX_SPEC_BYTES;
 
 use crate::arguments::{FaultsArg, RunArgs, RunFormat, RunSelection, parse_settings};
-use crate::error::{CliError, CliOutcome};
 use crate::input::{read_bytes, read_file};
+use crate::prelude::*;
 use crate::{program, progress, script, suggestions};
 
 /// The default end time of a run, in microseconds.

@@ -1,13 +1,10 @@
 //! `faultscope check LAB --swarm` without a variant: checks every correct variant and combines the reports.
 
-use std::io::Write;
-
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use serde_json::{Value, json};
+use faultscope_framework::lab::{Correctness, Variant};
 
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 
 /// The keys of a JSON report whose values add up over variants.
 const COUNTS: [&str; 8] = [

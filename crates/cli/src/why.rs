@@ -1,20 +1,16 @@
 //! `faultscope why`: finds the counterfactual causes of a violated or unmet property.
 
-use std::io::Write;
-
 use faultscope_framework::analysis::explain::{
     Cause, CauseSearch, CounterfactualEdit, Explanation, MAX_REPLAYS,
 };
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
+use faultscope_framework::lab::i18n::unknown_name_message;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_framework::render::export::property_kind_name;
-use faultscope_framework::run::session::Session;
-use serde_json::{Value, json};
 
 use crate::arguments::WhyArgs;
-use crate::error::{CliError, CliOutcome};
+use crate::prelude::*;
 use crate::strings;
 use crate::{progress, run};
 

@@ -1,19 +1,13 @@
 //! The diagram's accessible equivalent for screen readers and keyboards: a button for each node, in-flight
 //! message and hotspot.
 
-use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::view::diagram::hotspots::activate;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::lab::interaction::Hotspot;
-use faultscope_framework::lab::units::format_time;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{InFlightMessage, Node};
-use yew::prelude::*;
 
 use crate::components::panels::{PanelProps, name_and_id};
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// The maximum number of nodes listed around the selection. The others appear only as a count, but keyboard
 /// shortcuts can still select them.

@@ -1,18 +1,16 @@
 //! The introduction to a lab and its variant: summary, flaw, assumptions and commands.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::lab::experiment::{Experiment, ProductPreset};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fault_kind_label, fill};
-use faultscope_framework::lab::{CodeLine, Correctness, Lab};
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
+use faultscope_framework::lab::i18n::fault_kind_label;
+use faultscope_framework::lab::{CodeLine, Correctness};
 
 use super::PanelProps;
 use super::command::Commands;
 use super::variants::correctness_icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`About`].
 #[derive(Clone, PartialEq, Properties)]

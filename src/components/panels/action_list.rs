@@ -1,19 +1,14 @@
 //! An editor for the run's past and scheduled actions, which can be added, removed or moved in time. The
 //! opened run is kept as a separate branch.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_scaled, format_thousands, parse_scaled};
+use faultscope_framework::lab::units::{format_scaled, parse_scaled};
 use faultscope_sim::{Action, ActionTime, ScheduledAction};
 use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The maximum number of actions listed around the cursor.
 const MAX_LISTED: usize = 100;

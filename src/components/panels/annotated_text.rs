@@ -2,14 +2,9 @@
 //! and shows a term's definition.
 
 use faultscope_controller::highlight::Highlight;
-use faultscope_controller::intent::Intent;
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::annotated_text::{TextSegment, split_affixes, split_segments};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::Lang;
-use yew::prelude::*;
 
-use crate::platform::events::callback;
+use crate::prelude::*;
 
 /// The maximum number of nodes whose role names are recognised in the text.
 const MAX_NAMED_NODES: usize = 24;

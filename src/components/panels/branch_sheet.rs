@@ -1,20 +1,15 @@
 //! The sheet for switching, renaming, deleting, linking and comparing branches.
 
-use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::{BranchComparison, BranchId, BranchInfo, ComparedBranch, Session};
+use faultscope_framework::run::session::{BranchComparison, BranchId, BranchInfo, ComparedBranch};
 use faultscope_sim::{MonitorStatus, PropertyKind};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The list of the run's branches.
 #[component]
@@ -156,9 +151,7 @@ fn verdict_row(session: &Session, ours: &PropertyVerdict, theirs: &PropertyVerdi
 }
 
 fn verdict_label(mode: PropertyKind, verdict: &MonitorStatus, lang: Lang) -> String {
-    let at = |text: faultscope_framework::lab::i18n::LocalizedText, step: u64| {
-        fill!(text, lang, step = format_thousands(step))
-    };
+    let at = |text: LocalizedText, step: u64| fill!(text, lang, step = format_thousands(step));
     match (mode, verdict) {
         (PropertyKind::Always, MonitorStatus::Undecided | MonitorStatus::Satisfied { .. }) => {
             strings::HELD.get(lang).to_owned()

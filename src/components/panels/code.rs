@@ -7,31 +7,23 @@ mod draft;
 mod failure_steps;
 mod task;
 
-use std::rc::Rc;
-
 use self::check::{Check, Progress};
 use self::draft::Draft;
 pub(crate) use self::draft::set_draft_owner;
-use faultscope_controller::intent::Intent;
 use faultscope_controller::program::bug_search::BugSearch;
 use faultscope_controller::program::efficiency::EfficiencyCheck;
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::analysis::program::CheckPlan;
 use faultscope_framework::lab::code_setting;
 use faultscope_framework::lab::coding_task::{CodingTask, HandlerCall};
-use faultscope_framework::lab::i18n::{LocalizedText, describe_action_with_node, fill};
+use faultscope_framework::lab::i18n::describe_action_with_node;
 use faultscope_framework::lab::schema::SettingValue;
 use faultscope_framework::lab::units::format_seconds;
-use faultscope_framework::run::session::Session;
 use faultscope_sim::RunSpec;
 use wasm_bindgen::prelude::*;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::focus;
-use crate::strings;
+use crate::prelude::*;
 
 #[wasm_bindgen]
 extern "C" {

@@ -1,19 +1,13 @@
 //! Forms for sending commands to nodes, generated from the variant's command schemas.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::command::resolve_recipient;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, fill, status_label};
+use faultscope_framework::lab::i18n::status_label;
 use faultscope_framework::lab::schema::{Argument, ArgumentKind, CommandSchema, CommandTarget};
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, Node, Status};
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`CommandForm`].
 #[derive(Clone, PartialEq, Properties)]
@@ -235,7 +229,7 @@ fn stepper(
     };
     let decremented = number.and_then(|number| number.checked_sub(1)).filter(|&number| number >= min);
     let incremented = number.and_then(|number| number.checked_add(1)).filter(|&number| number <= max);
-    let label = |text: faultscope_framework::lab::i18n::LocalizedText| fill!(text, lang, what = title);
+    let label = |text: LocalizedText| fill!(text, lang, what = title);
     html! {
         <span class="stepper">
             <button type="button" onclick={step_to(decremented)} disabled={decremented.is_none()} aria-label={label(strings::DECREMENT)}>{ icon(Icon::Minus) }</button>

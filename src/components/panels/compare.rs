@@ -1,24 +1,18 @@
 //! The sheet that starts a comparison, and the table that shows its results.
 
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::intent::Intent;
 use faultscope_controller::reopen;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::verdicts::verdict_label;
 use faultscope_framework::analysis::statistics::Statistics;
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::{BranchId, Session};
-use yew::prelude::*;
+use faultscope_framework::run::session::BranchId;
 
 use super::sheet::Sheet;
 use super::variants::correctness_icon;
 use super::{PanelProps, statistics, verdicts};
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders both runs' costs up to the cursor, and the verdicts that differ.
 pub(crate) fn cost_table(

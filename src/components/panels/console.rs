@@ -1,15 +1,11 @@
 //! The on-call console, which shows only the metrics, alerts and log lines that have reached the operator.
 
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::appearance::Severity;
-use faultscope_framework::lab::i18n::fill;
 use faultscope_framework::lab::on_call_console::{MetricReading, OnCallLogEntry};
-use faultscope_framework::lab::units::format_time;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of most recent lines shown.
 const MAX_LINES: usize = 60;

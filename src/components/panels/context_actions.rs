@@ -1,16 +1,11 @@
 //! The actions available for a selected node or message, shared by the inspector and the selection card.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::view::panels::context_actions::ContextAction;
 use faultscope_controller::view::panels::fault_forms;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders an action's button, flagged if the action is outside the variant's fault model.
 pub(super) fn button(

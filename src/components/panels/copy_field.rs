@@ -1,15 +1,10 @@
 //! A read-only text field with a button that copies it.
 
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::JsFuture;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// The outcome of copying to the clipboard.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

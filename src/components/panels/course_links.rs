@@ -2,14 +2,10 @@
 
 use faultscope_controller::site_content::{next_lab, unit_of};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use yew::prelude::*;
 
 use crate::components::lab_link::lab_link;
-use crate::platform::host;
+use crate::prelude::*;
 use crate::site_content::has_static_pages;
-use crate::strings;
 
 /// Renders the link to a lab's unit on the course page, if the site has one.
 pub(super) fn unit_link(lab: &Lab, lang: Lang) -> Html {

@@ -1,24 +1,17 @@
 //! Download buttons for each export format of a run.
 
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::downloads::{
     ExportFormat, ExportOptions, LessonFormat, generate, parse_window,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_scaled;
 use faultscope_framework::render::spacetime::TimeWindow;
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use super::PanelProps;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::platform::{files, host};
+use crate::platform::files;
+use crate::prelude::*;
 use crate::state::preferences;
-use crate::strings;
 
 /// The list of exports and the fields for their time window.
 #[component]

@@ -3,32 +3,21 @@
 //! A run may have a million steps, so the list is virtualised: only visible lines are rendered, between two
 //! spacers. Their text comes from replaying those few dozen steps, which is fast anywhere in the run.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::Intent;
 use faultscope_controller::panes::Pane;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::event_log::{
     DEFAULT_ROW_HEIGHT_PX, FilterCache, Viewport, visible_range,
 };
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_log_time, format_thousands};
+use faultscope_framework::lab::units::format_log_time;
 use faultscope_framework::render::eventlog::{EventCategory, Filter, LogLine, lines, search};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::ColorToken;
 use faultscope_sim::{IndexEntry, StepKind};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
-use yew::prelude::*;
+use web_sys::HtmlElement;
 
 use super::PanelProps;
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of steps searched on each side of the cursor.
 const SEARCH_RADIUS_STEPS: u64 = 2_000;
@@ -79,7 +68,7 @@ pub(crate) fn EventLog(props: &PanelProps) -> Html {
 /// Returns the message for an empty list, which names the range of steps searched.
 fn empty_message(session: &Session, filter: &Filter, lang: Lang) -> String {
     let (first, last) = search_range(session);
-    let steps = |text: faultscope_framework::lab::i18n::LocalizedText| {
+    let steps = |text: LocalizedText| {
         fill!(
             text,
             lang,

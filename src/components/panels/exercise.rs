@@ -1,16 +1,11 @@
 //! An exercise: its status and hints in the lesson panel, and its moves below the diagram.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Tool};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::{LessonIntent, Tool};
 use faultscope_controller::view::panels::exercise::{ExerciseView, MoveButton, MoveGroup};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::attempt::AttemptState;
-use web_sys::Element;
-use yew::prelude::*;
 
 use crate::components::icons::icon;
-use crate::platform::focus;
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties of [`ExercisePanel`].
 #[derive(Clone, PartialEq, Properties)]

@@ -1,24 +1,15 @@
 //! The sheet that configures a lab's experiments, runs them in the web worker and shows the results.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::experiment_form::ExperimentForm;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::settings::Field;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::{now_ms, send_request};
 
 /// The target duration of one worker request. Cancellation is checked between requests.

@@ -1,25 +1,17 @@
 //! The sheet that lists the active faults and has forms for injecting node, zone and link faults.
 
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::fault_forms::{
     FaultMagnitude, FaultTarget, LinkFault, NodeFault, PartitionSide, fault_outside_model, links_between,
     parse_random_faults, partition, validate,
 };
-use faultscope_core::NodeId;
 use faultscope_framework::lab::i18n;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::run::session::Session;
 use faultscope_sim::{Action, ActiveFault};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::action_list::ActionList;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// The sheet with all fault forms.
 #[component]

@@ -1,26 +1,20 @@
 //! The inspector, which shows a node's state and the changes made by its last step, or an in-flight message.
 
 use faultscope_controller::actions::inspected_node;
-use faultscope_controller::intent::{Intent, Overlay, Selection};
 use faultscope_controller::panes::Pane;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, fill, status_label};
-use faultscope_framework::lab::units::{format_thousands, format_time};
+use faultscope_framework::lab::i18n::status_label;
 use faultscope_framework::render::diagram;
-use faultscope_framework::run::session::{Breakpoint, NodeInspection, Session};
+use faultscope_framework::run::session::{Breakpoint, NodeInspection};
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
 use faultscope_sim::{DeliveryOutcome, InFlightMessage, Node, Status};
 use serde_json::Value;
-use yew::prelude::*;
 
 use super::{PanelProps, context_actions, name_and_id, value};
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// The inspector pane.
 #[component]

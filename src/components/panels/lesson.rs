@@ -1,18 +1,15 @@
 //! The lesson panel. Shows the current lesson step or, if no lesson is open, the lab's introduction and
 //! lessons. The lab page owns the state.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::lesson::{LessonOrigin, LessonState, MainButton};
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_framework::analysis::counterexample_lessons;
+use faultscope_framework::lab::LessonSource;
 use faultscope_framework::lab::experiment::Experiment;
-use faultscope_framework::lab::i18n::{Lang, LocalizedString, fill};
-use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::lab::i18n::LocalizedString;
 use faultscope_framework::run::lesson::Question;
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::about::About;
 use super::annotated_text::AnnotatedText;
@@ -21,10 +18,8 @@ use super::exercise::ExercisePanel;
 use super::lesson_end::{end_view, standalone_end_view};
 use super::{PanelProps, about};
 use crate::components::icons::icon;
-use crate::platform::events::callback;
-use crate::platform::{focus, host};
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Properties of [`LessonPanel`].
 #[derive(Clone, PartialEq, Properties)]

@@ -1,20 +1,16 @@
 //! The end of a lesson: its recap, the reader's predictions, a link to their solution, and what to do next.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
 use faultscope_framework::lab::LessonSource;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_framework::run::lesson_progress::{LessonProgress, Prediction};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::copy_field::CopyField;
 use super::course_links::next_lab_link;
 use crate::components::icons::icon;
-use crate::platform::route;
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Renders the end of a lesson and suggests the next one.
 pub(super) fn end_view(

@@ -1,12 +1,9 @@
 //! A drop-down menu that closes on selection, on Escape, or when a click or the focus lands outside it.
 
 use gloo::events::EventListener;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Node};
-use yew::prelude::*;
+use web_sys::Node;
 
-use crate::platform::events::callback;
-use crate::platform::focus;
+use crate::prelude::*;
 
 /// Properties of [`Menu`].
 #[derive(Clone, PartialEq, Properties)]

@@ -1,12 +1,9 @@
 //! The metrics that operators of the real system monitor, before and after the last step.
 
-use faultscope_framework::lab::i18n::fill;
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::metrics::{MetricValue, metric_values};
-use yew::prelude::*;
 
 use super::PanelProps;
-use crate::strings;
+use crate::prelude::*;
 
 /// The metrics pane. Renders nothing if the lab defines none.
 #[component]

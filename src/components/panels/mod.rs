@@ -48,12 +48,7 @@ pub(crate) use exercise::move_bar;
 pub(crate) use experiment_sheet::ExperimentSheet;
 pub(crate) use fault_bar::fault_bar;
 pub(crate) use fault_sheet::FaultSheet;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::exercise::ExerciseRules;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::run::session::Session;
 pub(crate) use inspector::Inspector;
 pub(crate) use legend_sheet::LegendSheet;
 pub(crate) use lesson::{LessonPanel, LessonProps};
@@ -71,9 +66,8 @@ pub(crate) use shortcuts_sheet::ShortcutsSheet;
 pub(crate) use statistics::StatisticsPanel;
 pub(crate) use variants::VariantsSheet;
 pub(crate) use verdicts::{Verdicts, assumption_warning};
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// Properties shared by all panels.
 #[derive(Clone, PartialEq, Properties)]

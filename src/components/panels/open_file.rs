@@ -1,16 +1,10 @@
 //! Imports a run from a file, replacing the displayed one, or checks a history.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
-
 use crate::components::history_picker::history_picker;
 use crate::components::icons::icon;
 use crate::components::import::{ImportFailure, ImportSource, read_and_validate};
-use crate::platform::events::{callback, take_files};
-use crate::strings;
+use crate::platform::events::take_files;
+use crate::prelude::*;
 
 /// Properties of [`OpenFile`].
 #[derive(Clone, PartialEq, Properties)]

@@ -2,25 +2,17 @@
 //!
 //! Each lab has one draft, which is stored on the device after every change.
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::url;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_time;
 use faultscope_framework::run::lesson::{Caption, Draft, Lesson};
 use faultscope_framework::run::lesson_link;
-use faultscope_framework::run::session::Session;
-use web_sys::Element;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::copy_field::CopyField;
 use super::downloads::LessonDownloads;
 use super::share::fenced_block;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::platform::{focus, route, storage, styles};
-use crate::strings;
+use crate::platform::{storage, styles};
+use crate::prelude::*;
 
 const STORAGE_KEY: &str = "faultscope.drafts";
 /// The maximum number of nodes that have a field for their name.

@@ -1,17 +1,11 @@
 //! The sheet for running forwards or backwards to an event, or until a typed condition.
 
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::view::icon::Icon;
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
 use faultscope_framework::run::session::Breakpoint;
-use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, name_and_id};
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 
 /// Example conditions, which fill in the field when clicked.
 const EXAMPLES: [&str; 4] = ["any.status = down", "time >= 500ms", "event crash", "event lost"];

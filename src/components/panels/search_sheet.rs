@@ -1,26 +1,16 @@
 //! The sheet that configures a counterexample search, runs it in the web worker and shows the results.
 
-use std::cell::Cell;
-use std::rc::Rc;
-
-use faultscope_controller::intent::Intent;
 use faultscope_controller::notice::counterexample_actions;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::search_form::{BOUNDS, Bound, BoundInputs, open_request, widened};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::counterexample_lessons;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, verdicts};
 use crate::components::icons::icon;
 use crate::components::notice;
-use crate::platform::events::{callback, field_value, selected_index};
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::{now_ms, send_request};
 
 /// The number of states explored per worker request. Cancellation is checked between requests.

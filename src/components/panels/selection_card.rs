@@ -1,19 +1,13 @@
 //! The card of actions for the selection: a popover on wide screens and a bottom sheet on phones.
 
-use faultscope_controller::intent::{Intent, Overlay, Selection, Tab};
-use faultscope_controller::view::icon::Icon;
+use faultscope_controller::intent::Tab;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{LocalizedText, fill};
-use faultscope_framework::run::session::Session;
 use faultscope_sim::InFlightMessage;
-use yew::prelude::*;
 
 use super::sheet::Sheet;
 use super::{PanelProps, context_actions, inspector};
 use crate::components::icons::icon;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the popover, which follows the selection and does not take the focus. The diagram positions it
 /// through `node`.

@@ -1,21 +1,16 @@
 //! The settings form for the variant, network and disks, generated from their schema. A change restarts the
 //! run with the same actions, and invalid input is reported inline.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::settings::{
     RawInput, describe_valid_values, format_value, next_seed, unit_symbol,
 };
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Unit, engine_settings};
 use faultscope_framework::lab::units::parse_scaled;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The largest difference between minimum and maximum for which an integer setting gets a slider.
 const MAX_SLIDER_RANGE: u64 = 1_000;
@@ -150,10 +145,7 @@ fn control(
                     submit.emit(RawInput::Choice(key));
                 }
             });
-            let option = |(index, (key, title)): (
-                usize,
-                &(&'static str, faultscope_framework::lab::i18n::LocalizedText),
-            )| {
+            let option = |(index, (key, title)): (usize, &(&'static str, LocalizedText))| {
                 html! { <option value={*key} selected={index == selected}>{ title.get(lang) }</option> }
             };
             html! {

@@ -4,15 +4,13 @@ use faultscope_controller::url;
 use faultscope_controller::view::panels::share::{block_text, clip, element_snippet, iframe_snippet};
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::run::lesson_link;
-use yew::prelude::*;
 
 use super::copy_field::CopyField;
 use super::downloads::{Downloads, LessonDownloads};
 use super::lesson::{LessonProps, record_button};
 use super::open_file::OpenFile;
 use super::sheet::Sheet;
-use crate::platform::route;
-use crate::strings;
+use crate::prelude::*;
 
 /// The share sheet.
 #[component]

@@ -3,15 +3,12 @@
 use faultscope_controller::panes::Pane;
 use faultscope_controller::view::panels::statistics::{bin_latencies, format_duration, format_percent};
 use faultscope_framework::analysis::statistics::{MessageCounts, Statistics};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use faultscope_framework::lab::units::format_thousands;
 use faultscope_sim::LatencyHistogram;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::inspector::message_icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The statistics pane.
 #[component]

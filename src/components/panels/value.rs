@@ -4,12 +4,9 @@
 use faultscope_controller::view::panels::value::{
     ItemDiff, diff_items, format_count, format_scalar, is_scalar, summarize, table_columns,
 };
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_thousands;
 use serde_json::{Map, Value};
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// The number of array items shown before the rest are collapsed.
 const VISIBLE_ITEMS: usize = 12;

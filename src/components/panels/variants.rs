@@ -1,16 +1,11 @@
 //! The picker for a lab's correct and flawed variants on narrow screens.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::{Correctness, Variant};
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::sheet::Sheet;
 use crate::components::icons::icon;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// The variant picker sheet.
 #[component]

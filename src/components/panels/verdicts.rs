@@ -1,25 +1,19 @@
 //! The verdict on each property over all simulated steps, including those past the cursor.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent, Overlay};
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::panes::Pane;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::panels::verdicts::{deciding_step, groups, verdict_label};
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{assumptions, verdict};
 use faultscope_framework::lab::PropertyStrings;
-use faultscope_framework::lab::i18n::{Lang, fill, mode_label};
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::run::session::Session;
+use faultscope_framework::lab::i18n::mode_label;
 use faultscope_sim::Property;
-use yew::prelude::*;
 
 use super::PanelProps;
 use super::why::CauseAnalysis;
 use crate::components::icons::icon;
 use crate::components::split_panes;
-use crate::strings;
+use crate::prelude::*;
 
 /// The verdicts pane.
 #[component]

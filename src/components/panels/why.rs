@@ -4,21 +4,12 @@
 //! Each cause links to its step and has the same number in the space-time diagram. Changing the run discards
 //! the result.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
-use faultscope_controller::intent::{Intent, Overlay};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use serde_json::Value;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use crate::components::notice;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 use crate::worker::send_request;
 
 /// The number of replays per worker request. Cancellation is checked between requests.

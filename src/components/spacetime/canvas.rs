@@ -3,33 +3,24 @@
 //! The canvas repaints on change, and during playback no more often than the panels. Only the cursor line
 //! moves every frame.
 
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Intent, Selection};
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::spacetime::window::{panned, scrolled_to, with_margins, zoomed};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_thousands, format_time};
 use faultscope_framework::render::spacetime;
 use faultscope_framework::render::spacetime::{
     CausalCone, CutFrontier, LaneLayout, LanePlacement, MessageDensity, MessageOutcome, PanelContent,
     PanelOptions, SpacetimeChart, TimeWindow, adjacent_step, describe_cone, draw_frontier, natural_order,
     nearest_step, place_lanes, receiving_step, sending_step,
 };
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape, Theme};
+use faultscope_scene::{HitTarget, Layer, Point, Scene, Shape};
 use faultscope_sim::RunSpec;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlElement, Node};
+use wasm_bindgen::JsValue;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlElement, Node};
 use yew::NodeRef;
 
 use crate::components::diagram::Painter;
 use crate::components::playhead::Playhead;
+use crate::prelude::*;
 use crate::state::preferences::{CRAMPED_QUERY, media_matches};
-use crate::strings;
 
 /// The maximum number of steps drawn individually. Larger windows show message density.
 const MAX_DETAILED_STEPS: u64 = 1_600;

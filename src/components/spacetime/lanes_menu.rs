@@ -1,16 +1,11 @@
 //! The menu for reordering, collapsing and hiding lanes. It is the keyboard alternative to dragging.
 
 use faultscope_controller::view::spacetime::lanes::{LANE_MODES, LaneCommand, LaneMode, lane_mode};
-use faultscope_core::NodeId;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::render::spacetime::{LaneLayout, natural_order};
-use faultscope_framework::run::session::Session;
 use web_sys::HtmlInputElement;
-use yew::prelude::*;
 
 use crate::components::panels::Menu;
-use crate::platform::events::selected_index;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the lanes menu and, if any lanes are hidden, a button that shows them.
 pub(super) fn menu(

@@ -4,13 +4,9 @@ use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::marks::COLUMN_WIDTH_PX;
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::format_thousands;
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
 use super::margins;
-use crate::strings;
+use crate::prelude::*;
 
 /// Height of the row, in pixels.
 const HEIGHT: f64 = 22.0;

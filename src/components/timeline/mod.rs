@@ -5,28 +5,22 @@
 
 mod comparison;
 
-use std::rc::Rc;
-
 pub(crate) use comparison::comparison_row;
-use faultscope_controller::intent::{BranchIntent, Intent};
-use faultscope_controller::session_handle::SessionHandle;
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::marks::{
     BranchLine, COLUMN_WIDTH_PX, EpochSpan, MarkKind, TimelineMark,
 };
 use faultscope_controller::view::timeline::scale::{Scale, format_tick};
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::lab::units::{format_thousands, format_time};
-use faultscope_framework::run::session::{BranchId, Session};
+use faultscope_framework::run::session::BranchId;
 use faultscope_scene::ColorToken;
 use faultscope_scene::theme::css_variable;
-use web_sys::{Element, PointerEvent};
-use yew::prelude::*;
+use web_sys::PointerEvent;
 
 use crate::components::playhead::Playhead;
 use crate::components::spacetime::{DragHandle, SpacetimeCanvas};
-use crate::strings;
+use crate::prelude::*;
 
 /// The left and right margins, which align the bar with the lanes below.
 const MARGINS_PX: (f64, f64) = (112.0, 24.0);

@@ -1,18 +1,13 @@
 //! The form in which a teacher picks an assignment's items.
 
-use std::rc::Rc;
-
 use faultscope_assignment::{Assignment, Item, ItemKind, MAX_ITEMS, Place, TaskList, assignable_items};
 use faultscope_framework::analysis::program::FaultLevel;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_labs::{LAB_SUMMARIES, catalogue};
-use yew::prelude::*;
 
 use super::content::{lesson_text, use_labs, use_task_list};
 use super::widgets::{alert, button, filter_map};
-use crate::platform::events::{callback, field_value};
-use crate::platform::{route, storage};
-use crate::strings;
+use crate::platform::storage;
+use crate::prelude::*;
 
 /// The storage key of the draft, which has its title on the first line and then one item per line.
 const DRAFT_KEY: &str = "faultscope.assignment-draft";

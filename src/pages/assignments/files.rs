@@ -1,18 +1,16 @@
 //! Choosing, dropping, reading and downloading files, and the section that exports and imports progress.
 
 use faultscope_assignment::{Error, MAX_FILE_BYTES, Progress};
-use faultscope_framework::lab::i18n::{Lang, fill};
 use js_sys::{Reflect, Uint8Array};
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
-use yew::prelude::*;
 
 use super::store;
 use super::widgets::{alert, button, filter_map, section};
 use crate::platform::events::{dropped_files, take_files};
 use crate::platform::files::download_text;
-use crate::strings;
+use crate::prelude::*;
 
 fn string_property(object: &JsValue, name: &str) -> Option<String> {
     Reflect::get(object, &name.into()).ok()?.as_string().filter(|text| !text.is_empty())

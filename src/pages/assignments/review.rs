@@ -1,19 +1,14 @@
 //! Shows the teacher one student's marks, answers and runs.
 
-use std::rc::Rc;
-
 use faultscope_assignment::{Answer, Gradebook, Place, Row, Scorecard, Status};
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_practice::{Question, Response, Text};
 use faultscope_sim::RunSpec;
-use yew::prelude::*;
 
 use super::lab_frame::LabFrame;
 use super::widgets::{alert, back_link, document, link, points, question_page, score, section};
 use crate::components::question::QuestionView;
 use crate::page_context::PageProps;
-use crate::platform::route;
-use crate::strings;
+use crate::prelude::*;
 
 /// One attempt of one student.
 pub(super) enum Review {

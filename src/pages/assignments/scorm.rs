@@ -2,17 +2,14 @@
 
 use faultscope_assignment::scorm::{APP_FILE, Launch, package};
 use faultscope_assignment::{Assignment, Error, Scorecard, Work};
-use faultscope_framework::lab::i18n::{Lang, fill};
 use js_sys::{Array, Function, Reflect, Uint8Array};
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::spawn_local;
+use wasm_bindgen::JsValue;
 use web_sys::{Blob, BlobPropertyBag};
-use yew::prelude::*;
 
 use super::store;
 use super::widgets::{alert, button};
-use crate::platform::{files, host};
-use crate::strings;
+use crate::platform::files;
+use crate::prelude::*;
 
 /// Calls a function of the launch page. It fails outside a package.
 fn call(name: &str, argument: &str) -> Result<JsValue, JsValue> {

@@ -4,16 +4,13 @@ mod item;
 mod overview;
 
 use faultscope_assignment::{Answer, Error, Name, Place, Progress, Scorecard, Work};
-use faultscope_framework::lab::i18n::fill;
 use faultscope_practice::Response;
 use gloo::timers::callback::Timeout;
-use yew::prelude::*;
 
 use self::item::OpenItem;
 use super::{AssignmentProps, files, scorm, slice, store, widgets};
 use crate::pages::lab::LabState;
-use crate::platform::{focus, route};
-use crate::strings;
+use crate::prelude::*;
 
 /// A message to [`Student`].
 pub(super) enum Msg {

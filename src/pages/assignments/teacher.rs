@@ -1,19 +1,15 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
 use faultscope_assignment::{Error, Gradebook, Place, Row};
-use faultscope_framework::lab::i18n::{Lang, fill};
 use gloo::timers::callback::Timeout;
-use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
-use yew::prelude::*;
 
 use super::review::{self, Review};
 use super::scorm::PackageButton;
 use super::widgets::{alert, button, document, link, points, rules, section};
 use super::{AssignmentProps, files, slice, store};
 use crate::components::panels::copy_field::CopyField;
-use crate::platform::route;
-use crate::strings;
+use crate::prelude::*;
 
 /// A message to [`Teacher`].
 pub(super) enum Msg {

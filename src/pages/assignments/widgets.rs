@@ -1,14 +1,11 @@
 //! Markup that the assignment pages share.
 
 use faultscope_assignment::{Place, Points};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
-use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
-use yew::prelude::*;
+use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
 use crate::page_context::PageProps;
-use crate::platform::events::callback;
-use crate::strings;
+use crate::prelude::*;
 
 /// The id of the element that takes the focus after a navigation.
 pub(super) const HEADING_ID: &str = "assignment-heading";

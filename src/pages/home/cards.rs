@@ -2,18 +2,15 @@
 
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::view::home::cards::group_by_family;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_labs::LabSummary;
-use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
 use crate::components::icons::icon;
 use crate::components::lab_link::lab_link;
+use crate::prelude::*;
 use crate::state::progress;
-use crate::strings;
 
 /// Renders a grid cell for each lab, with the same markup as the app shell.
 pub(super) fn lab_cells(labs: &[&'static LabSummary], lang: Lang, theme: ThemeChoice) -> Html {

@@ -3,14 +3,12 @@
 use faultscope_controller::intent::ThemeChoice;
 use faultscope_controller::site_content::{FEATURED_RUNS, FeaturedRun};
 use faultscope_controller::view::lab_link::Destination;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::OMITTED_LABS;
-use yew::prelude::*;
 
 use super::lazy_previews::LazyPreview;
 use super::preview::{PreviewProps, PreviewRun};
 use crate::components::lab_link::lab_link;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the featured runs with the same markup as the app shell.
 pub(super) fn featured_runs(lang: Lang, theme: ThemeChoice) -> Html {

@@ -1,16 +1,10 @@
 //! The home page's form for importing a run from a URL, a run spec or a file.
 
-use faultscope_controller::intent::Intent;
-use faultscope_controller::view::icon::Icon;
-use faultscope_framework::lab::i18n::Lang;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
-
 use crate::components::icons::icon;
 use crate::components::import::{ImportFailure, ImportSource};
 use crate::pages::lazy_runs;
-use crate::platform::events::{callback, dropped_files, field_value, take_files};
-use crate::strings;
+use crate::platform::events::{dropped_files, take_files};
+use crate::prelude::*;
 
 /// Properties of [`OpenRun`].
 #[derive(Clone, PartialEq, Properties)]

@@ -4,17 +4,14 @@
 use faultscope_controller::Input;
 use faultscope_controller::comparison::ComparisonSummary;
 use faultscope_controller::highlight::ResolvedHighlight;
-use faultscope_controller::intent::{Intent, Overlay, Selection, Tab, Tool};
+use faultscope_controller::intent::{Tab, Tool};
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::notice::Notice;
 use faultscope_controller::panes::Pane;
-use faultscope_controller::view::icon::Icon;
 use faultscope_controller::view::violations::{self, ViolationLine};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::lab::appearance::ScreenClass;
-use faultscope_framework::lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_framework::run::lesson_progress::LessonProgress;
-use yew::prelude::*;
 
 use super::lazy_panels::{LazyPanel, LazyView};
 use super::{LabPage, Msg};
@@ -30,8 +27,7 @@ use crate::components::split_panes::splitter;
 use crate::components::timeline::{TimelineProps, comparison_row, timeline};
 use crate::components::top_bar::{TopBarProps, top_bar};
 use crate::components::{notice, view_switch};
-use crate::platform::{focus, host};
-use crate::strings;
+use crate::prelude::*;
 
 const TABS: [(Tab, LocalizedText); 5] = [
     (Tab::Lesson, strings::TAB_LESSON),

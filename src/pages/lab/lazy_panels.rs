@@ -1,16 +1,10 @@
 //! The lab page's panels and sheets, whose code loads when they are first shown.
 
-use std::cell::Cell;
-
 use faultscope_controller::comparison::ComparisonSummary;
-use faultscope_controller::intent::{Intent, Overlay, Tab};
+use faultscope_controller::intent::Tab;
 use faultscope_controller::panes::Pane;
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_labs::catalogue::ChunkLoadError;
-use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
-use yew::prelude::*;
 
 use crate::components::binary_card::{BinaryCard, BinaryProps};
 use crate::components::error_card::{LoadFailure, load_failure_card};
@@ -24,8 +18,7 @@ use crate::components::panels::{
 use crate::components::spacetime::{SpaceTime, SpaceTimeProps};
 use crate::components::split_panes;
 use crate::components::split_panes::splitter;
-use crate::platform::events::callback;
-use crate::platform::host;
+use crate::prelude::*;
 
 /// A lazily loaded view, with its properties.
 #[derive(Clone, PartialEq)]

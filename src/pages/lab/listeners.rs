@@ -1,20 +1,18 @@
 //! The lab page's listeners for resizing, keys and visibility, and its media queries.
 
-use std::rc::Rc;
-
 use faultscope_controller::Input;
 use faultscope_framework::lab::appearance::ScreenClass;
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::*;
-use web_sys::{Element, KeyboardEvent, Window};
+use web_sys::{KeyboardEvent, Window};
 use yew::NodeRef;
 use yew::html::Scope;
 
 use super::{LabPage, Msg};
 use crate::components::diagram::DiagramCanvas;
 use crate::platform::size_observer::SizeObserver;
-use crate::platform::{embed, host, test_api};
+use crate::platform::{embed, test_api};
+use crate::prelude::*;
 use crate::shortcuts;
 use crate::state::preferences::{CRAMPED_QUERY, REDUCED_MOTION_QUERY, media_matches};
 

@@ -1,18 +1,12 @@
 //! Implements the root component's interface for opening and displaying runs. Loaded with the first run.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::Intent;
-use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::url::HistoryEntry;
 use faultscope_controller::view::import::missing_binary;
 use faultscope_framework::analysis::assumptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::import::ImportError;
 use faultscope_framework::run::{import, lesson, link};
 use faultscope_labs::catalogue;
 use gloo::timers::future::TimeoutFuture;
-use yew::prelude::*;
 
 use crate::components::binary_card::BinaryProps;
 use crate::components::error_card::InvalidRun;
@@ -23,9 +17,8 @@ use crate::page_context::{LoadedRun, PageContext, SharedRun};
 use crate::pages::lab::LabPage;
 use crate::pages::lab::lazy_panels::{LazyPanel, LazyView};
 use crate::pages::lazy_runs::{LocalBoxFuture, RunLoader};
-use crate::platform::route;
 use crate::platform::route::UrlWriter;
-use crate::strings;
+use crate::prelude::*;
 
 /// The size of the first batch of steps when opening the initial run. Each later batch doubles.
 const FIRST_BATCH_STEPS: u64 = 64;

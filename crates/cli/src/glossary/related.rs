@@ -1,12 +1,11 @@
 //! Reads the syllabus terms that no lab defines, each of which points to the nearest lesson.
 
-use faultscope_framework::lab::Lab;
 use faultscope_i18n::Entry;
 use faultscope_labs::catalogue::OMITTED_LABS;
 use faultscope_search::is_han;
 
 use super::Term;
-use crate::error::CliError;
+use crate::prelude::*;
 
 const CATALOGUE: &str = include_str!("related_terms.i18n");
 

@@ -1,18 +1,16 @@
 //! Grades the hand-ins of an assignment, as the teacher's page does.
 
-use std::io::{self, Write};
-use std::path::Path;
+use std::io;
 
 use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
-use faultscope_framework::lab::i18n::{Lang, fill};
+use faultscope_framework::lab::i18n::fill;
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
-use serde_json::{Value, json};
 
 use super::gradescope::{self, Test};
 use super::submissions::load_submissions;
 use crate::arguments::{GradeArgs, GradeFormat};
-use crate::error::{CliError, CliOutcome};
 use crate::input::{read_bytes, read_file};
+use crate::prelude::*;
 use crate::{progress, strings};
 
 /// Grades the files in `folder`. `link` is the assignment's link, or a file that contains it.

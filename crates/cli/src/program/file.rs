@@ -1,15 +1,11 @@
 //! Reads a user's program from a file: JavaScript, or a binary.
 
-use std::path::Path;
-
 use faultscope_framework::lab::code_setting;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::{import, link};
 use faultscope_labs::catalogue::binary;
-use faultscope_sim::RunSpec;
 
-use crate::error::CliError;
 use crate::input::{decode_utf8, read_bytes};
+use crate::prelude::*;
 use crate::strings;
 
 /// The extensions of files that are never JavaScript. Loading source code as a binary says how to build it.

@@ -2,11 +2,8 @@
 
 use faultscope_controller::program::failure::Failure;
 use faultscope_framework::lab::coding_task::HandlerCall;
-use faultscope_framework::lab::i18n::{Lang, fill};
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
-use crate::strings;
+use crate::prelude::*;
 
 /// Returns the call of the step at the cursor, or else one that has stopped a server.
 pub(super) fn call(session: &Session, lang: Lang) -> Option<HandlerCall> {

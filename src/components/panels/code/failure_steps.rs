@@ -1,19 +1,14 @@
 //! The steps that led to a program's failure, each of which moves the cursor there.
 
-use std::rc::Rc;
-
-use faultscope_controller::intent::{ErasedValue, HistoryInput, Intent};
+use faultscope_controller::intent::{ErasedValue, HistoryInput};
 use faultscope_controller::program::failure::Failure;
 use faultscope_framework::lab::failure_trace::TracedStep;
-use faultscope_framework::run::session::Session;
-use wasm_bindgen_futures::spawn_local;
-use yew::prelude::*;
 
 use super::current_step;
 use crate::components::history_dialog::HistoryProps;
 use crate::components::lazy_history;
 use crate::components::panels::PanelProps;
-use crate::strings;
+use crate::prelude::*;
 
 /// Renders the steps, followed by a button that opens the failing run or, once it is open, by any history that it checks.
 pub(super) fn view(failure: &Failure, session: &Session, props: &PanelProps) -> Html {

@@ -1,15 +1,11 @@
 //! The choice of a coding task, its statement and the node API.
 
-use faultscope_controller::intent::{Intent, LessonIntent};
+use faultscope_controller::intent::LessonIntent;
 use faultscope_framework::lab::coding_task::CodingTask;
-use faultscope_framework::lab::i18n::LocalizedText;
-use faultscope_framework::run::session::Session;
-use yew::prelude::*;
 
 use super::binary;
 use crate::components::panels::PanelProps;
-use crate::platform::events::{callback, field_value};
-use crate::strings;
+use crate::prelude::*;
 
 /// The node API: each signature and its description.
 const API: [(&str, LocalizedText); 14] = [

@@ -1,13 +1,8 @@
 //! The item on which a student is working: a generated question, or a run on the lab page.
 
-use std::rc::Rc;
-
 use faultscope_assignment::{Answer, LoadedItem, Place, Points, Scorecard, Status, TaskKind, Visit};
-use faultscope_controller::session_handle::SessionHandle;
-use faultscope_framework::lab::i18n::{Lang, fill};
 use faultscope_practice::{Question, Response};
 use faultscope_sim::RunSpec;
-use yew::prelude::*;
 
 use super::{Msg, Student};
 use crate::components::panels::code::claim_editor_text;
@@ -16,7 +11,7 @@ use crate::pages::assignments::lab_frame::LabFrame;
 use crate::pages::assignments::widgets::{button, document, question_page, score};
 use crate::pages::lab::LabState;
 use crate::platform::embed;
-use crate::strings;
+use crate::prelude::*;
 
 /// One attempt at a task of the open item.
 pub(super) struct OpenItem {

@@ -1,13 +1,11 @@
 //! A student's list of items, and the form that asks for a name.
 
 use faultscope_assignment::{LoadedItem, Place, Scorecard, Status};
-use faultscope_framework::lab::i18n::{Lang, fill};
-use yew::prelude::*;
 
 use super::{Msg, Student};
 use crate::pages::assignments::widgets::{alert, button, document, link, rules, score, section, text_form};
 use crate::pages::assignments::{AssignmentProps, files, scorm, store};
-use crate::strings;
+use crate::prelude::*;
 
 impl Student {
     pub(super) fn overview(&self, ctx: &Context<Self>) -> Html {
