@@ -1,15 +1,8 @@
 //! Accessibility: keyboard navigation, reflow at every width and at 200% zoom, target sizes and forced
 //! colours.
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-use serde_json::json;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    click_targets, horizontal_overflow, open_at, step_to_clickable_message, text_content, wait_for_focus,
-    wait_for_lab, wait_for_step,
-};
+use super::lab_page::{click_targets, horizontal_overflow, step_to_clickable_message, wait_for_focus};
+use crate::prelude::*;
 
 checks![
     Once(no_horizontal_overflow_at_any_width),

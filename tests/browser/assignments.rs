@@ -1,12 +1,10 @@
 //! The assignment pages, from setting an assignment to its grades. `faultscope_assignment` tests the grading itself.
 
 use faultscope_assignment::{Answer, Assignment, Item, Name, Place, Scorecard, TaskList, Work};
-use serde_json::json;
 
 use super::axe::{Audit, assert_no_violations};
 use super::exports::CAPTURE_DOWNLOADS_JS;
-use super::harness::{Page, View, checks};
-use super::lab_page::text_content;
+use crate::prelude::*;
 
 checks![Once(assignment_is_set_completed_and_graded), Once(lab_page_reports_to_the_assignment)];
 

@@ -2,11 +2,10 @@
 
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
-use serde_json::json;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{final_hash, native_session, reload, text_content};
+use super::lab_page::final_hash;
 use super::single_file::open_single_file;
+use crate::prelude::*;
 
 checks![
     Once(dropped_binary_runs_as_it_does_natively, MainPath),

@@ -1,15 +1,9 @@
 //! Side-by-side comparison of two runs: selecting it, storing it in the URL and reproducing it from a link.
 
-use faultscope_framework::lab::Lab;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    app_data, current_step, horizontal_overflow, native_session, open_at, reload, text_content,
-    wait_for_step, wait_for_url,
-};
+use super::lab_page::horizontal_overflow;
+use crate::prelude::*;
 
 checks![
     SampleLabs(variant_comparison_matches_native_and_survives_reload),

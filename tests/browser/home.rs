@@ -1,11 +1,7 @@
 //! The home page: featured runs, search, opening labs, the course and importing a run.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{app_data, current_step, final_hash, spec_at_step, text_content, wait_for_lab};
+use super::lab_page::final_hash;
+use crate::prelude::*;
 
 checks![
     Once(featured_runs_fill_first_screen_and_open_first_lessons),

@@ -1,10 +1,7 @@
 //! Keyboard-only use: opening a lab, playing a run and acting on a node.
 
-use faultscope_framework::lab::Lab;
-use faultscope_labs::LABS;
-
-use super::harness::{Page, View, checks};
-use super::lab_page::{diagram_svg, skip_transition, wait_for_focus, wait_for_lab, wait_until_hatched};
+use super::lab_page::{skip_transition, wait_for_focus, wait_until_hatched};
+use crate::prelude::*;
 
 checks![
     SampleLabs(lab_is_usable_without_mouse),

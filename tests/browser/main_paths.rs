@@ -1,16 +1,11 @@
 //! The main paths of every lab and the playground, which also run on the development site.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::session::SessionEvent;
 use faultscope_sim::RunSpec;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{
-    current_step, diagram_svg, first_server, now_us, skip_transition, text_content, wait_for_lab,
-    wait_for_step, wait_for_url, wait_until_hatched,
-};
+use super::lab_page::{first_server, skip_transition, wait_until_hatched};
+use crate::prelude::*;
 
 checks![
     EveryLab(run_plays_crashes_rewinds_and_is_shared, MainPath),

@@ -1,11 +1,10 @@
 //! The playground: editing and running a program, finding its bugs, drafts, limits, and equality with native runs.
 
 use faultscope_framework::lab::code_setting;
-use serde_json::json;
 
-use super::harness::{Page, View, checks};
-use super::lab_page::{final_hash, native_session, reload, text_content, wait_for_lab, wait_for_url};
+use super::lab_page::final_hash;
 use super::single_file::open_single_file;
+use crate::prelude::*;
 
 checks![
     Once(bug_is_found_and_the_solution_passes),

@@ -6,15 +6,9 @@
 use std::collections::BTreeMap;
 
 use faultscope_framework::lab::Correctness;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 use faultscope_sim::{MonitorStatus, PropertyKind};
-use serde_json::{Value, json};
 
-use super::harness::{Language, Page, View, checks};
-use super::lab_page::{open_at, text_content, wait_for_lab, wait_for_step};
+use crate::prelude::*;
 
 checks![
     Once(lesson_is_announced_in_order),

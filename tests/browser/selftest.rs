@@ -1,12 +1,10 @@
 //! Tests of the harness itself: error detection, input events and device emulation.
 
-use std::fs;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use serde_json::json;
-
-use super::harness::{Language, Page, Server, Theme, View, checks, serve};
+use super::harness::{Server, Theme, serve};
+use crate::prelude::*;
 
 checks![
     Once(clean_page_has_no_errors),

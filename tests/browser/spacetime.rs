@@ -2,19 +2,13 @@
 //! run.
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::render::spacetime::{TimeWindow, cone, nearest_step};
-use faultscope_framework::run::session::Session;
-use faultscope_labs::LABS;
 use faultscope_labs::bench::Workload;
 use faultscope_sim::StepKind;
-use serde_json::{Value, json};
 
-use super::harness::{Page, View, checks, is_exhaustive};
-use super::lab_page::{
-    Point, current_step, native_session, open_at, reload, spec_at_step, text_content, wait_for_step,
-    wait_for_url,
-};
+use super::harness::is_exhaustive;
+use super::lab_page::Point;
+use crate::prelude::*;
 
 checks![
     SampleLabs(hover_and_focus_show_causal_cone),

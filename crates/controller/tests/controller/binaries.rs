@@ -3,7 +3,6 @@
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use faultscope_controller::intent::Intent;
 use faultscope_controller::program::binary::{first_run, format_size, run_for_file};
 use faultscope_controller::program::bug_search::{BugSearch, LevelStatus};
 use faultscope_controller::program::efficiency::EfficiencyCheck;
@@ -12,13 +11,12 @@ use faultscope_controller::view::violations;
 use faultscope_controller::worker::handlers::{handle_request, load_and_handle};
 use faultscope_controller::worker::request::Request;
 use faultscope_framework::analysis::program::CheckPlan;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, code_setting};
+use faultscope_framework::lab::code_setting;
 use faultscope_labs::catalogue::{self, binary};
 use faultscope_testing::modules::{self, Behavior};
 use serde_json::{Value, json};
 
-use crate::driver::Page;
+use crate::prelude::*;
 
 fn lab() -> &'static Lab {
     catalogue::lab("playground").unwrap()

@@ -1,13 +1,10 @@
 //! Branches: creating, switching, renaming and deleting them, and keeping them across runs.
 
-use faultscope_controller::intent::{BranchIntent, Intent};
+use faultscope_controller::intent::BranchIntent;
 use faultscope_controller::view::timeline::marks;
 use faultscope_controller::view::timeline::scale::Scale;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
 
-use super::driver::{Page, link_at};
+use crate::prelude::*;
 
 /// Opens a run in its past and crashes its first node.
 fn open_and_fork(lab: &Lab) -> Page {

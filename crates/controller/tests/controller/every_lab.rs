@@ -4,24 +4,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_controller::Input;
 use faultscope_controller::highlight::{Highlight, ResolvedHighlight};
-use faultscope_controller::intent::{Intent, Selection};
 use faultscope_controller::view::diagram::geometry::{center_of, target_at};
 use faultscope_controller::view::panels::settings::{RawInput, format_value};
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue};
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::comparison::ComparisonSpec;
-use faultscope_framework::run::session::{Breakpoint, Session};
-use faultscope_labs::LABS;
+use faultscope_framework::run::session::Breakpoint;
 use faultscope_scene::{HitTarget, Scene};
 use faultscope_sim::{RunSpec, StepKind};
 
-use super::driver::{Page, link_at, reduced_motion};
+use crate::prelude::*;
 
 /// Returns the desktop diagram at the cursor.
 fn scene(session: &Session) -> Scene {

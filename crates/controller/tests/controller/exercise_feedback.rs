@@ -1,19 +1,16 @@
 //! Every built-in exercise answers its solution and plausible mistakes, made with the controls that it offers.
 
-use faultscope_controller::Input;
-use faultscope_controller::intent::{Intent, LessonIntent, Selection, Tool};
+use faultscope_controller::intent::Tool;
 use faultscope_controller::view::panels::context_actions::{message_actions, node_actions};
 use faultscope_framework::analysis::exercise_trials::{self, ExerciseFlaw, Trial, Trials};
 use faultscope_framework::lab::appearance::NodeAppearance;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Action, StepKind};
+use faultscope_sim::StepKind;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link};
 use super::pacing::MoveRecording;
+use crate::prelude::*;
 
 /// The time between frames, in milliseconds: that of a slow device, which also makes the test cheaper.
 const FRAME_MS: f64 = 50.0;

@@ -1,21 +1,16 @@
 //! Exercises: the reader's actions, their budget, the stored solution and the on-call console.
 
-use faultscope_controller::intent::{Intent, LessonIntent, Overlay, Selection};
+use faultscope_controller::intent::Overlay;
 use faultscope_controller::view::panels::context_actions::node_actions;
 use faultscope_controller::view::panels::exercise::ExerciseView;
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_controller::{Environment, Input};
-use faultscope_core::NodeId;
 use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text};
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::attempt::AttemptState;
 use faultscope_framework::run::lesson::{GoalStatus, Lesson};
 use faultscope_framework::run::lesson_link;
-use faultscope_labs::LABS;
-use faultscope_sim::Action;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link, lessons_of};
+use crate::prelude::*;
 
 /// The leader in [`election_exercise`].
 const LEADER: NodeId = NodeId::server(1);

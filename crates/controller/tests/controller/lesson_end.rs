@@ -1,10 +1,6 @@
 //! What a lesson remembers: the reader's predictions for its end, and its step across a reload.
 
-use faultscope_controller::intent::LessonIntent;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_labs::LABS;
-
-use super::driver::{Page, lesson_link, lessons_of};
+use crate::prelude::*;
 
 #[test]
 fn first_response_to_a_question_is_kept_until_the_end() {

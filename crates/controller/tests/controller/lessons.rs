@@ -2,20 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_controller::Environment;
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::lesson::LessonState;
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
 use faultscope_controller::view::violations;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::lesson::Player;
 use faultscope_framework::run::playback::Pace;
-use faultscope_labs::LABS;
 use faultscope_testing::by_tier;
 
-use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
+use crate::prelude::*;
 
 /// Opens a lab and plays the first step of its first lesson.
 fn open_lesson(lab: &Lab, environment: Environment) -> Page {

@@ -18,5 +18,6 @@ mod pacing;
 #[path = "../../../labs/tests/conformance/pacing_recording.rs"]
 mod pacing_recording;
 mod practice;
+mod prelude;
 mod undo;
 mod user_lessons;

@@ -1,13 +1,9 @@
 //! Opening a lab by a link that names no run.
 
-use faultscope_controller::Environment;
-use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_controller::view_mode::ViewMode;
-use faultscope_core::NodeId;
 use faultscope_framework::lab::control::ControlKind;
-use faultscope_sim::Action;
 
-use super::driver::{Page, reduced_motion};
+use crate::prelude::*;
 
 #[test]
 fn lab_link_plays_the_opening_scenario_and_keeps_its_url() {

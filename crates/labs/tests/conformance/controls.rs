@@ -2,18 +2,12 @@
 
 use std::mem::discriminant;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
 use faultscope_framework::lab::control::{Control, ControlKind};
 use faultscope_framework::lab::interaction::{Interaction, PlacedHotspot};
 use faultscope_framework::render::diagram::hotspots;
-use faultscope_framework::run::session::Session;
 use faultscope_scene::Rect;
-use faultscope_sim::Action;
 
-use super::harness::{Check, once, per_lab};
-use super::{trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(controls_apply_and_go_into_the_link),

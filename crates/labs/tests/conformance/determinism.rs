@@ -1,17 +1,10 @@
 //! Determinism tests: a run spec fully determines a run, however it is repeated, reopened or navigated.
 
-use std::collections::BTreeMap;
-
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Run, RunSpec, StepKind};
-use faultscope_testing::by_tier;
+use faultscope_sim::Run;
 
-use super::harness::{Check, per_lab};
 use super::translations::example_values;
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(same_seed_gives_same_run),
@@ -133,9 +126,7 @@ fn acting_in_the_past_can_be_undone(lab: &'static Lab) {
         session.seek_step(end / 2);
         let midpoint = session.world().fingerprint();
         let node = session.run().config().servers[0];
-        session
-            .apply_action(faultscope_sim::Action::Crash { node, keep: 0 })
-            .expect("the action should be accepted");
+        session.apply_action(Action::Crash { node, keep: 0 }).expect("the action should be accepted");
         session.seek_step(session.len());
         let (acted, acted_step) = (session.world().fingerprint(), session.step());
         session.seek_step(end / 2);

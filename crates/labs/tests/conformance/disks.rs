@@ -1,14 +1,10 @@
 //! Tests that monitors see as much when writes take no time. Such a run has no step that completes a forced write.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::verdict;
-use faultscope_framework::lab::schema::{SettingValue, engine};
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_sim::{PropertyKind, RunSpec};
-use faultscope_testing::by_tier;
+use faultscope_framework::lab::schema::engine;
+use faultscope_sim::PropertyKind;
 
-use super::harness::{Check, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] =
     &[per_lab!(instant_writes_hide_no_property), per_lab!(instant_writes_hide_no_violation)];

@@ -6,14 +6,8 @@ use faultscope_framework::analysis::explain::{
 };
 use faultscope_framework::analysis::verdict;
 use faultscope_framework::analysis::verdict::PropertyVerdict;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Correctness, Lab, Variant};
-use faultscope_framework::run::lesson::Lesson;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(reported_causes_are_necessary_and_minimal),

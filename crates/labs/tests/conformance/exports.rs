@@ -1,22 +1,14 @@
 //! Tests that parse each export as its consumer would, and that round-trip runs through files.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::render::export::{AnimationOptions, SHIVIZ_EXPRESSION};
 use faultscope_framework::render::spacetime::{MessageOutcome, TimeWindow};
 use faultscope_framework::render::{export, spacetime};
 use faultscope_framework::run::import;
-use faultscope_framework::run::session::Session;
 use faultscope_framework::run::step_range::StepRange;
-use faultscope_scene::{HitTarget, Layer, Shape, Theme, out_of_view, overlaps};
-use faultscope_sim::{RunSpec, StepKind};
-use serde_json::Value;
+use faultscope_scene::{HitTarget, Layer, Theme, out_of_view, overlaps};
 
-use super::harness::{Check, per_lab};
-use super::{is_reference, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(shiviz_export_parses_and_validates),

@@ -1,15 +1,10 @@
 //! Tests that random faults expose every naive variant, keep to the assumptions and outlast timeouts.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::config_builder::{build_config, nemesis};
-use faultscope_framework::lab::schema::Settings;
-use faultscope_framework::lab::{Correctness, Lab};
 use faultscope_labs::LABS;
-use faultscope_sim::{Action, FaultKind, LinkSelector, MAX_TIME_US};
-use faultscope_testing::by_tier;
+use faultscope_sim::{FaultKind, LinkSelector, MAX_TIME_US};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     once!(some_random_faults_outlast_every_timeout),

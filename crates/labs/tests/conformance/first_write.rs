@@ -1,18 +1,12 @@
 //! Tests a crash of each node before its first write is durable. The node restarts with an empty disk, which it must
 //! not take for the start of a new cluster.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use faultscope_core::NodeId;
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_sim::{Action, ActionTime, Run, ScheduledAction};
-use faultscope_testing::by_tier;
+use faultscope_sim::{ActionTime, Run, ScheduledAction};
 
-use super::harness::{Check, per_lab};
-use super::{trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[per_lab!(crash_before_first_write_is_tolerated)];
 

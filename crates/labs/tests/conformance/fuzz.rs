@@ -1,18 +1,15 @@
 //! Fuzz tests of the link, lesson and import parsers, and of the work needed to open a link.
 
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::run::lesson::Lesson;
 use faultscope_framework::run::{import, link};
-use faultscope_sim::{KeyedRandom, RunSpec};
-use faultscope_testing::{by_tier, proptest_config};
+use faultscope_sim::KeyedRandom;
+use faultscope_testing::proptest_config;
 use proptest::collection::vec;
 use proptest::prelude::{Strategy, any};
 use proptest::sample::{Index, select};
 use proptest::{prop_oneof, proptest};
 
-use super::harness::{Check, once, per_lab};
-use super::{lab_seed, reference_lab, second_node, trial, variants};
+use super::{lab_seed, reference_lab, second_node};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(mutated_inputs_neither_panic_nor_stall),

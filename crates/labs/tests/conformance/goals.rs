@@ -3,16 +3,10 @@
 use faultscope_framework::analysis::counterexample_lessons::{CHALLENGE_LESSON, lesson_text, referee};
 use faultscope_framework::analysis::grade::{Assignment, Grade, Rejection};
 use faultscope_framework::analysis::{assumptions, verdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Correctness, Lab};
-use faultscope_framework::run::lesson::{Lesson, Player};
 use faultscope_framework::run::link;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction};
-use faultscope_testing::by_tier;
+use faultscope_sim::{ActionTime, ScheduledAction};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(grading_agrees_with_the_lessons),

@@ -1,19 +1,10 @@
 //! Layout tests: no text overlaps, nothing is clipped, and every node has a visible hit target.
 
-use std::collections::BTreeMap;
-
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::SettingKind;
 use faultscope_framework::render::diagram::render;
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Rect, Scene, Shape, Weight, out_of_view};
+use faultscope_scene::{HitTarget, Layer, Rect, Scene, Weight, out_of_view};
 use faultscope_sim::{KeyedRandom, NodePosition};
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(diagrams_are_legible),

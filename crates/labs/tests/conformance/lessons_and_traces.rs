@@ -1,26 +1,19 @@
 //! Tests of lessons, and of the event, state and history exports.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
-use faultscope_framework::lab::i18n::{Lang, LocalizedText};
-use faultscope_framework::lab::schema::SettingKind;
-use faultscope_framework::lab::{Lab, LessonSource};
+use faultscope_framework::lab::LessonSource;
+use faultscope_framework::lab::i18n::LocalizedText;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::export;
-use faultscope_framework::run::lesson::{Lesson, LessonErrorKind, Player, unchecked_numerals};
+use faultscope_framework::run::lesson::{LessonErrorKind, unchecked_numerals};
 use faultscope_framework::run::predicate::RenamedField;
-use faultscope_framework::run::session::{PredicateError, Session};
-use faultscope_scene::Shape;
-use faultscope_sim::{Action, RunSpec};
-use serde_json::Value;
+use faultscope_framework::run::session::PredicateError;
 
-use super::harness::{Check, once, per_lab};
 use super::layout::layout_problems;
-use super::{has_workload, reference_lab, trial, variants};
+use super::{has_workload, reference_lab};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_lesson_passes),

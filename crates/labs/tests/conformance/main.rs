@@ -22,6 +22,7 @@ mod lessons_and_traces;
 mod opening;
 mod pacing;
 mod pacing_recording;
+mod prelude;
 #[cfg(all_labs)]
 mod products;
 mod properties;

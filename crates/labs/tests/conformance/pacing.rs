@@ -1,23 +1,19 @@
 //! Plays lessons and free runs on a virtual clock, and checks that a viewer can follow them.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::{Lab, liveness_timeout_us};
+use faultscope_framework::lab::liveness_timeout_us;
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::render::export::{self, AnimationOptions};
 use faultscope_framework::render::spacetime::TimeWindow;
-use faultscope_framework::run::lesson::{Lesson, LessonError, Player};
+use faultscope_framework::run::lesson::LessonError;
 use faultscope_framework::run::opening::seek_start;
 use faultscope_framework::run::pacing::last_effect;
 use faultscope_framework::run::playback::{CursorTransition, Pace, Playback, PlaybackTarget, TickOutcome};
-use faultscope_framework::run::session::Session;
 use faultscope_scene::Theme;
-use faultscope_sim::{Action, Property};
+use faultscope_sim::Property;
 
-use crate::harness::{Check, once, per_lab};
 use crate::pacing_recording::{Event, MAX_PLAYING_US, Recording};
+use crate::prelude::*;
 
 pub(crate) const CHECKS: &[Check] = &[
     per_lab!(lessons_can_be_followed),

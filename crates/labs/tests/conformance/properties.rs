@@ -1,24 +1,19 @@
 //! Tests that correct variants tolerate every fault they assume, naive variants fail as documented, and no
 //! property holds vacuously.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial, TrialResult};
+use faultscope_framework::analysis::check::TrialResult;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer};
 use faultscope_framework::analysis::shrink::ShrunkRun;
 use faultscope_framework::analysis::verdict::{InconclusiveReason, PropertyResult, PropertyVerdict};
 use faultscope_framework::analysis::{counterexample_lessons, verdict};
 use faultscope_framework::lab::config_builder::build_config;
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::SettingValue;
-use faultscope_framework::lab::{Correctness, Lab, Variant, liveness_timeout_us};
-use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::lab::liveness_timeout_us;
 use faultscope_sim::{Bounds, FaultKind, FnMonitor, Observation, Property, PropertyId, PropertyKind, Run};
-use faultscope_testing::by_tier;
 
-use super::harness::{Check, per_lab};
-use super::{has_workload, is_reference, qualified_name, trial, variants};
+use super::{has_workload, is_reference};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(correct_variants_hold_under_random_faults),

@@ -3,13 +3,11 @@
 
 use faultscope_framework::analysis::ablation;
 use faultscope_framework::analysis::ablation::RuleAblation;
-use faultscope_framework::lab::schema::{DISABLED_RULES_KEY, SettingKind, Settings};
-use faultscope_framework::lab::{CodeLine, Correctness, Lab, Variant};
-use faultscope_framework::run::session::Session;
-use faultscope_sim::RunSpec;
+use faultscope_framework::lab::CodeLine;
+use faultscope_framework::lab::schema::DISABLED_RULES_KEY;
 
-use super::harness::{Check, once, per_lab};
-use super::{is_reference, qualified_name, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(every_switchable_rule_is_documented),

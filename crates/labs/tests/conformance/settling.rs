@@ -1,16 +1,12 @@
 //! Tests that liveness allows for long timers and slow disks, and that an unmet property says what is missing.
 
-use faultscope_framework::analysis::check::{FaultPlan, Trial};
 use faultscope_framework::analysis::explain::CauseSearch;
 use faultscope_framework::analysis::verdict::{self, PropertyVerdict};
-use faultscope_framework::lab::i18n::Lang;
-use faultscope_framework::lab::schema::{SettingKind, SettingValue, Settings, Unit, engine};
-use faultscope_framework::lab::{Correctness, Lab, liveness_timeout_us, properties};
+use faultscope_framework::lab::schema::{Unit, engine};
+use faultscope_framework::lab::{liveness_timeout_us, properties};
 use faultscope_sim::PropertyKind;
-use faultscope_testing::by_tier;
 
-use super::harness::{Check, once, per_lab};
-use super::{qualified_name, trial, variants};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(settling_time_covers_every_duration),

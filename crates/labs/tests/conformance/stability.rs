@@ -1,18 +1,10 @@
 //! Nothing moves without a cause, and whatever moves stays legible and comes to rest in the true frame.
 
-use std::collections::BTreeMap;
-
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::appearance::RenderOptions;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, SETTLING_US, render};
-use faultscope_framework::run::lesson::{Lesson, Player};
-use faultscope_framework::run::session::Session;
-use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene, Shape};
-use faultscope_testing::by_tier;
+use faultscope_scene::{HitTarget, Layer, Mark, Rect, Scene};
 
-use super::harness::{Check, per_lab};
-use super::{qualified_name, second_node, variants};
+use super::second_node;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(nodes_and_partitions_stay_in_place),

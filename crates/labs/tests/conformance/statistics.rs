@@ -1,16 +1,11 @@
 //! Checks run statistics against an independent count over the exported events.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use faultscope_framework::analysis::statistics::Statistics;
-use faultscope_framework::lab::Lab;
 use faultscope_framework::render::export;
-use faultscope_framework::run::session::Session;
-use faultscope_sim::{RunSpec, WINDOW_US};
-use serde_json::Value;
+use faultscope_sim::WINDOW_US;
 
-use super::harness::{Check, per_lab};
-use super::{is_reference, trial, variants};
+use super::is_reference;
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] =
     &[per_lab!(statistics_match_exported_events), per_lab!(message_size_is_plausible_for_content)];

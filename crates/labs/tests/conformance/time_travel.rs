@@ -1,16 +1,12 @@
 //! Tests of time travel: branches, running until a predicate and link round trips.
 
-use faultscope_core::NodeId;
-use faultscope_framework::lab::Lab;
-use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::run::link;
 use faultscope_framework::run::predicate::Predicate;
-use faultscope_framework::run::session::{BranchId, Breakpoint, Session, SessionEvent};
-use faultscope_sim::{Action, KeyedRandom, RunSpec, Status, StepKind};
-use faultscope_testing::by_tier;
+use faultscope_framework::run::session::{BranchId, Breakpoint, SessionEvent};
+use faultscope_sim::{KeyedRandom, Status};
 
-use super::harness::{Check, once, per_lab};
-use super::{lab_seed, reference_lab, second_node, trial, variants};
+use super::{lab_seed, reference_lab, second_node};
+use crate::prelude::*;
 
 pub(super) const CHECKS: &[Check] = &[
     per_lab!(interactive_session_starts_after_boot_unless_cursor_is_set),
