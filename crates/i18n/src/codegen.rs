@@ -409,7 +409,7 @@ fn check_children(entry: &Entry<'_>) -> Result<(), CodegenError> {
         "scope" => &["modelled", "omitted"],
         "metric" => &["expression", "en:", "zh:"],
         "rule" | "timer" | "legend" | "text" | "stall" | "claim" => LANGUAGES,
-        "message" | "field" | "rules" => &[],
+        "message" | "field" | "rules" | "commands" => &[],
         "format" => return Ok(()),
         word => return Err(CodegenError::new(entry.line, format!("unknown block “{word}”"))),
     };

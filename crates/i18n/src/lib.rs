@@ -44,6 +44,7 @@
 //! | `variant ID`† | `variant::ID` | `description`†, (`flaw`†, `code`) |
 //! | `setting KEY`† | `setting::KEY` | `help`†, and see [Settings](#settings) |
 //! | `command ID`† | `command::ID`, `command::Parsed::Id` and `command_name::ID` | see [Commands](#commands) |
+//! | `commands TYPE` | that commands are parsed into the enum `TYPE` instead of `command::Parsed` | |
 //! | `argument ID`† | `argument::ID` | see [Commands](#commands) |
 //! | `experiment ID`† | `experiment::ID` | `question`†, `method`†, `source`† |
 //! | `lab ID` | `LAB` | `family NAME`, `title`†, `description`†, `problem`†, `broken-by`† |
@@ -126,7 +127,11 @@
 //!
 //! `command::ALL` lists the commands in the order of their blocks. `command::parse(commands, words)` accepts one of
 //! `commands`, and returns a variant of the enum `command::Parsed`, here `Write { value: u32 }`. The model matches on it
-//! without a wildcard, so a command that it does not handle is a compile error.
+//! without a wildcard, so a command that it does not handle is a compile error. `command::parse_listed(words)` accepts
+//! any of `command::ALL`.
+//!
+//! If the protocol's enum has a variant with the same name and fields for every command, name it in a block such as
+//! `commands Command`. Both functions then return that enum, and the model needs no `match`.
 //!
 //! | Child of `command` | Gives |
 //! |---|---|

@@ -55,12 +55,24 @@ pub(super) fn modules(file: &str, entries: &[Entry<'_>]) -> Result<String, Codeg
         }
     }
     let arguments: String = arguments.iter().map(|argument| argument.items.as_str()).collect();
+    let parsed = match blocks("commands").next() {
+        Some(entry) if entry.rest.is_empty() => {
+            return Err(CodegenError::new(
+                entry.line,
+                "expected the protocol's enum, as in `commands Command`",
+            ));
+        }
+        Some(entry) => format!("{}type Parsed = {};", location_comment(file, entry), entry.rest),
+        None => format!("pub(crate) enum Parsed {{\n{variants}}}"),
+    };
     Ok(format!(
         "pub(crate) mod argument {{\n#[allow(unused_imports)] use super::*;\n{arguments}}}\n\
          pub(crate) mod command_name {{\n{names}}}\n\
          #[allow(unused_qualifications)] pub(crate) mod command {{\n#[allow(unused_imports)] use super::*;\n{schemas}\
          #[allow(dead_code)] pub(crate) const ALL: &[{SCHEMA}::CommandSchema] = &[\n{listed}];\n\
-         pub(crate) enum Parsed {{\n{variants}}}\n\
+         {parsed}\n\
+         #[allow(dead_code)] pub(crate) fn parse_listed(words: &[&str]) \
+         -> Result<Parsed, faultscope_sim::ParseCommandError> {{ parse(ALL, words) }}\n\
          pub(crate) fn parse(commands: &[{SCHEMA}::CommandSchema], words: &[&str]) \
          -> Result<Parsed, faultscope_sim::ParseCommandError> {{\n\
          let parsed = {SCHEMA}::ParsedCommand::parse(commands, words)?;\n\
@@ -156,6 +168,7 @@ argument key  en: Key  zh: 键
     fn incomplete_declaration_is_an_error() {
         for (from, to, line, part) in [
             ("  target Client\n", "", 1, "“target” is missing"),
+            ("command put", "commands\ncommand put", 1, "expected the protocol's enum"),
             ("takes key", "takes kye", 3, "no block `argument kye`"),
             ("u8 1..=9", "u8", 5, "expected type"),
             ("  type u8 1..=9\n", "", 4, "expected type"),

@@ -19,7 +19,7 @@ pub(super) struct BalanceModel;
 pub(super) const MAX_LOAD: u64 = 1_000;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Get { kind } => Command::Get { is_slow: kind == argument::Kind::Slow },
         Parsed::Users { count } => Command::Users { count },
         Parsed::Rate { count } => Command::Rate { per_second: count },

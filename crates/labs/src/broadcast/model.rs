@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::broadcast::{Command, Order, Params, Process, Reliability, Rule, WINDOW};
+use faultscope_protocol::broadcast::{Order, Params, Process, Reliability, Rule, WINDOW};
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, property, setting};
 
 pub(super) struct BroadcastModel {
@@ -37,12 +36,6 @@ pub(super) fn max_ack_delay_us(settings: &Settings) -> u64 {
     outstanding * settings.read(engine::DISK_US).1 + settings.round_trip_us()
 }
 
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Broadcast => Command::Broadcast,
-    })
-}
-
 impl LabModel for BroadcastModel {
     type Machine = Process;
 
@@ -62,7 +55,8 @@ impl LabModel for BroadcastModel {
             max_ack_delay_us: max_ack_delay_us(settings),
             ..setting::params(settings)
         };
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory =
+            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(settings.read(setting::PROCESSES), 0)], 0, factory)

@@ -16,7 +16,7 @@ pub(super) struct GeneralsModel {
 }
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Order { order } => Command::Order(order),
         Parsed::Tell { lieutenant, order } => Command::Tell(
             lieutenant,

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::clocks::logical::{ClockKind, Command, Params, Process, Rule};
+use faultscope_protocol::clocks::logical::{ClockKind, Params, Process, Rule};
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 pub(super) struct LogicalModel {
@@ -19,13 +18,6 @@ impl LogicalModel {
     pub(super) const fn new(clock: ClockKind) -> Self {
         Self { clock, infers_causality: matches!(clock, ClockKind::Vector) }
     }
-}
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Event => Command::Event,
-        Parsed::Send { to } => Command::Send { to },
-    })
 }
 
 impl LabModel for LogicalModel {
@@ -50,7 +42,8 @@ impl LabModel for LogicalModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Process> {
         let params = Params { clock: self.clock, ..setting::params(settings) };
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory =
+            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(settings.read(setting::PROCESSES), 0)], 0, factory)

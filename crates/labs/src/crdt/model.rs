@@ -34,7 +34,7 @@ impl CrdtModel {
 }
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Add { item } => Command::Add(Item::ALL[item]),
         Parsed::Remove { item } => Command::Remove(Item::ALL[item]),
         Parsed::Increment => Command::Increment,

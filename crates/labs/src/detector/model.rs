@@ -3,23 +3,13 @@
 use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::detector::{Command, DetectionMethod, Member, Rule};
+use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 /// The model of the failure detector.
 pub(super) struct DetectorModel;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Hang => Command::Hang,
-        Parsed::Wake => Command::Wake,
-        Parsed::Unplug => Command::Unplug,
-        Parsed::Plug => Command::Plug,
-    })
-}
 
 impl LabModel for DetectorModel {
     type Machine = Member;
@@ -31,8 +21,11 @@ impl LabModel for DetectorModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Member> {
-        let machine =
-            TypedFactory { params: Arc::new(setting::params(settings)), workload: None, parse_command };
+        let machine = TypedFactory {
+            params: Arc::new(setting::params(settings)),
+            workload: None,
+            parse_command: command::parse_listed,
+        };
         ClusterSpec::new(&[(settings.read(setting::MEMBERS), 0)], 0, machine)
     }
 

@@ -5,23 +5,16 @@ use std::sync::Arc;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination;
 use faultscope_protocol::election::{
-    Command, Election, PARENT_PATH, PARTICIPANT, Params, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
+    Election, PARENT_PATH, PARTICIPANT, Params, Rule, SWITCHABLE_WITH_SERVICE, StartMode,
     Variant as Algorithm,
 };
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 /// The model of the election lab.
 pub(super) struct ElectionModel {
     pub(super) algorithm: Algorithm,
-}
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Elect => Command::Elect,
-    })
 }
 
 impl LabModel for ElectionModel {
@@ -66,7 +59,8 @@ impl LabModel for ElectionModel {
         let params = self.params(settings);
         let servers = if self.algorithm.uses_service() { params.service.count } else { 0 };
         let roles = [(params.participants, PARTICIPANT), (servers, 0)];
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory =
+            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
         ClusterSpec::new(&roles, 0, factory)
     }
 

@@ -6,19 +6,11 @@ use faultscope_framework::lab::impact::LostWrites;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
 
-use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
 use super::{Step, World, properties, query};
 
 /// The model of the failover protocol.
 pub(super) struct FailoverModel;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Write => Command::Write,
-        Parsed::Activate => Command::Activate,
-    })
-}
 
 fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
     Command::Write
@@ -43,7 +35,7 @@ impl LabModel for FailoverModel {
                 settings.read(setting::OPERATIONS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         let clients = settings.read(setting::CLIENTS);
         let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);

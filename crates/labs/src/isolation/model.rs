@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::{Command, Isolation, Level, Params, Rule, Scenario, Schedule};
+use faultscope_protocol::isolation::{Isolation, Level, Params, Rule, Scenario, Schedule};
 
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{properties, query};
 
@@ -19,17 +18,6 @@ impl IsolationModel {
     pub(super) const fn new(level: Level, checked: &'static [PropertyId]) -> Self {
         Self { level, checked }
     }
-}
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Next => Command::Next,
-        Parsed::Abort => Command::Abort,
-        Parsed::Retry => Command::Retry,
-        Parsed::Manual => Command::Manual,
-        Parsed::Automatic => Command::Automatic,
-        Parsed::Reset => Command::Reset,
-    })
 }
 
 fn has_schedule(settings: &Settings) -> bool {
@@ -62,7 +50,8 @@ impl LabModel for IsolationModel {
             ..setting::params(settings)
         };
         let sessions = params.sessions();
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory =
+            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
         ClusterSpec { has_durable_notes: true, ..ClusterSpec::new(&[(1, 0)], sessions, factory) }
     }
 

@@ -10,20 +10,11 @@ use faultscope_protocol::lock::{
 };
 
 use super::query::{has_forgotten_lock, holders};
-use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
 use super::{World, properties};
 
 pub(super) struct LockModel {
     pub(super) protocol: LockKind,
-}
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Increment => Command::Increment,
-        Parsed::Promote => Command::Promote,
-        Parsed::Release => Command::Release,
-    })
 }
 
 fn next_command(_: &Params, _: NodeId, _: u64, _: &mut dyn Environment) -> Command {
@@ -80,7 +71,7 @@ impl LabModel for LockModel {
                 settings.read(setting::INCREMENTS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,

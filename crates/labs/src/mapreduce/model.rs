@@ -4,19 +4,12 @@ use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::with_presets;
-use faultscope_protocol::mapreduce::{Command, Lines, MASTER, MapReduce, Params, Rule, WORKER};
+use faultscope_protocol::mapreduce::{Lines, MASTER, MapReduce, Params, Rule, WORKER};
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 pub(super) struct MapReduceModel;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Count => Command::Count,
-    })
-}
 
 impl LabModel for MapReduceModel {
     type Machine = MapReduce;
@@ -32,7 +25,8 @@ impl LabModel for MapReduceModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MapReduce> {
         let params = params(settings);
         let roles = [(1, MASTER), (params.workers, WORKER)];
-        let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let machine =
+            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
         ClusterSpec::new(&roles, 0, machine)
     }
 

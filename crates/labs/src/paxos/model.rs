@@ -29,7 +29,7 @@ pub(super) const MAX_INSTANCE: u64 = 1_000_000;
 pub(super) const MAX_VALUE: u64 = 9_999_999;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Propose { instance, value } | Parsed::ProposeThroughClient { instance, value } => {
             Command::Propose { instance, value }
         }

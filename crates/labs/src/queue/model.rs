@@ -9,7 +9,6 @@ use faultscope_protocol::queue::{
 };
 
 use super::properties::{self, impact};
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{World, query};
 
@@ -18,15 +17,6 @@ pub(super) struct QueueModel {
 }
 
 pub(super) const MAX_VALUE: u64 = 999_999;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Send { value, count } => Command::Send { value, count },
-        Parsed::Abort { value, count } => Command::Abort { value, count },
-        Parsed::Poll => Command::Poll,
-        Parsed::Seek { offset } => Command::Seek { offset },
-    })
-}
 
 /// The number of records per workload command. It exceeds one so that several records can be in flight.
 const RECORDS_PER_SEND: u32 = 2;
@@ -65,7 +55,7 @@ impl LabModel for QueueModel {
                 settings.read(setting::SENDS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         let mut cluster = ClusterSpec::new(&roles, clients, machine);
         for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {

@@ -6,7 +6,6 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Quorum, Rule};
 
 use super::properties::{self, ConsistencyGuarantee};
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 pub(super) struct QuorumModel {
@@ -20,15 +19,6 @@ pub(super) const MAX_VALUE: u64 = 9_999_999;
 
 /// The commands of the variants whose values are not carts.
 const REGISTER_COMMANDS: &[CommandSchema] = &[command::READ, command::WRITE, command::DELETE];
-
-fn parse_command(commands: &[CommandSchema], tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(commands, tokens)? {
-        Parsed::Read { key } => Command::Read { key },
-        Parsed::Write { key, value } => Command::Write { key, value },
-        Parsed::Delete { key } => Command::Delete { key },
-        Parsed::Add { key, value } => Command::Add { key, value },
-    })
-}
 
 /// Generates the workload: each client writes a unique value to a key, reads it, and moves to the next key.
 fn next_command(params: &Params, client: NodeId, number: u64, _: &mut dyn Environment) -> Command {
@@ -59,9 +49,9 @@ impl LabModel for QuorumModel {
                 next_command,
             )),
             parse_command: if self.has_carts {
-                |args| parse_command(command::ALL, args)
+                command::parse_listed
             } else {
-                |args| parse_command(REGISTER_COMMANDS, args)
+                |args| command::parse(REGISTER_COMMANDS, args)
             },
         };
         ClusterSpec::new(&[(settings.read(setting::SERVERS), 0)], settings.read(setting::CLIENTS), machine)

@@ -8,7 +8,6 @@ use faultscope_sim::InterchangeableNodes;
 
 use super::World;
 use super::properties::{self, stall_reason};
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 /// The model of the Raft lab.
@@ -30,17 +29,6 @@ const fn commands(changes: MembershipMode) -> &'static [CommandSchema] {
         }
         MembershipMode::Joint => command::ALL,
     }
-}
-
-fn parse_command(changes: MembershipMode, tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(commands(changes), tokens)? {
-        Parsed::Write { key, value } => Command::Write { key, value },
-        Parsed::Read { key } => Command::Read { key },
-        Parsed::Add { server } => Command::Add { server },
-        Parsed::Remove { server } => Command::Remove { server },
-        Parsed::Enter => Command::Enter,
-        Parsed::Replace { old, new } => Command::Replace { old, new },
-    })
 }
 
 /// Generates the workload: two writes per read on average, over three keys, each write with a unique value.
@@ -116,9 +104,9 @@ impl LabModel for RaftModel {
                 )
             }),
             parse_command: match self.base.changes {
-                MembershipMode::Joint => |tokens| parse_command(MembershipMode::Joint, tokens),
-                MembershipMode::Single => |tokens| parse_command(MembershipMode::Single, tokens),
-                MembershipMode::Never => |tokens| parse_command(MembershipMode::Never, tokens),
+                MembershipMode::Joint => |tokens| command::parse(commands(MembershipMode::Joint), tokens),
+                MembershipMode::Single => |tokens| command::parse(commands(MembershipMode::Single), tokens),
+                MembershipMode::Never => |tokens| command::parse(commands(MembershipMode::Never), tokens),
             },
         };
         let joiners = if self.base.allows_membership_changes() { MAX_JOINING_SERVERS } else { 0 };

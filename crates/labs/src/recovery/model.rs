@@ -7,19 +7,11 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
 
 use super::query::{branch, recoverable_account, storage};
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use super::{Node, properties};
 
 /// The model of the rollback recovery protocol.
 pub(super) struct RecoveryModel;
-
-fn parse_command(tokens: &[&str]) -> Result<Order, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Transfer { from, to, amount } => Order::Transfer { from, to, amount },
-        Parsed::Withdraw { from, amount } => Order::Withdraw { from, amount },
-    })
-}
 
 /// Generates a transfer of 10, 20 or 30 between two random branches.
 fn next_command(params: &Params, _: NodeId, _: u64, env: &mut dyn Environment) -> Order {
@@ -50,7 +42,7 @@ impl LabModel for RecoveryModel {
                 settings.read(setting::COMMANDS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         ClusterSpec::new(&[(branches, 0)], settings.read(setting::CLIENTS), machine)
     }

@@ -15,7 +15,7 @@ use super::{Step, World, properties, query};
 pub(super) struct ReplicationModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Write => Command::Write,
         Parsed::Read { server } => Command::Read { at: server },
         Parsed::Cancel => Command::Cancel,

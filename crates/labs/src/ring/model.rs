@@ -32,7 +32,7 @@ pub(super) struct RingModel {
 }
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Join => Command::Join,
         Parsed::Leave => Command::Leave,
         Parsed::Remove { node } => Command::Remove { node },

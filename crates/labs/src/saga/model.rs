@@ -5,7 +5,6 @@ use std::sync::Arc;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{Command, CoordinationStyle, ORDERS, PAYMENT, Params, Rule, SELLER, Saga};
 
-use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
 use super::{World, properties, query};
 
@@ -14,16 +13,6 @@ pub(super) struct SagaModel {
 }
 
 pub(super) const MAX_STOCK: u64 = 99;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Book => Command::Book,
-        Parsed::Return => Command::Return,
-        Parsed::Read => Command::Read,
-        Parsed::Places { count } => Command::Places { count },
-        Parsed::Fail { count } => Command::Fail { count },
-    })
-}
 
 /// Alternates bookings and returns so that the money never runs out.
 fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
@@ -59,7 +48,7 @@ impl LabModel for SagaModel {
                 settings.read(setting::ORDERS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }

@@ -13,7 +13,7 @@ use super::strings::{argument, command, setting};
 pub(in crate::byzantine) struct PbftModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Buy => Command::Buy,
         Parsed::Tell { replica, tactic } => Command::Tell(
             replica,

@@ -17,7 +17,7 @@ pub(super) const CLIENT_ROLE: u8 = 1;
 pub(super) const MAX_ADJUSTMENT_MS: u64 = 86_400_000;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Sync => Command::Sync,
         Parsed::Advance { milliseconds } => Command::Adjust { by_us: i64::from(milliseconds) * 1_000 },
         Parsed::Rewind { milliseconds } => Command::Adjust { by_us: i64::from(milliseconds) * -1_000 },

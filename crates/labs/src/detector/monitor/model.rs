@@ -15,7 +15,7 @@ use super::strings::{command, setting};
 pub(in crate::detector) struct MonitorModel;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
+    Ok(match command::parse_listed(tokens)? {
         Parsed::Slow => Command::Slow,
         Parsed::Usual => Command::Usual,
         Parsed::Remove { target } => Command::Remove(target),

@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::isolation::percolator::{Command, Params, Percolator, Rule};
+use faultscope_protocol::isolation::percolator::{Params, Percolator, Rule};
 
 use super::properties;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 
 const MIN_RETRY_US: u64 = 200_000;
@@ -18,13 +17,6 @@ pub(super) const CLIENT_ROLE: u8 = 2;
 /// The model of two row servers, a timestamp oracle and two clients.
 pub(in crate::isolation) struct PercolatorModel;
 
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Next => Command::Next,
-        Parsed::Read => Command::Read,
-    })
-}
-
 impl LabModel for PercolatorModel {
     type Machine = Percolator;
 
@@ -35,8 +27,11 @@ impl LabModel for PercolatorModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Percolator> {
-        let factory =
-            TypedFactory { params: Arc::new(build_params(settings)), workload: None, parse_command };
+        let factory = TypedFactory {
+            params: Arc::new(build_params(settings)),
+            workload: None,
+            parse_command: command::parse_listed,
+        };
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(2, ROW_ROLE), (1, ORACLE_ROLE), (2, CLIENT_ROLE)], 0, factory)

@@ -8,7 +8,6 @@ use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
 
 use super::World;
 use super::properties::all;
-use super::strings::command::Parsed;
 use super::strings::{command, setting};
 use crate::paxos::model::stall_reason;
 
@@ -17,13 +16,6 @@ pub(in crate::paxos) struct MultiPaxosModel;
 
 /// The keys of the replicated map.
 pub(super) const KEYS: &[&str] = &["x", "y", "z"];
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Write { key, value } => Command::Write { key, value },
-        Parsed::Read { key } => Command::Read { key },
-    })
-}
 
 /// Generates the workload: two writes per read on average, each with a unique value.
 fn next_command(_: &Params, client: NodeId, number: u64, env: &mut dyn Environment) -> Command {
@@ -54,7 +46,7 @@ impl LabModel for MultiPaxosModel {
                 settings.read(setting::COMMANDS),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }

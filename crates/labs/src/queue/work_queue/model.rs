@@ -8,7 +8,6 @@ use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORK
 
 use super::World;
 use super::properties::all;
-use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
 
 pub(in crate::queue) struct WorkQueueModel {
@@ -19,12 +18,6 @@ pub(super) const MAX_VALUE: u64 = 999_999;
 pub(super) const MAX_COUNT: u64 = 50;
 /// The number of messages in each command of the workload.
 pub(super) const WORKLOAD_COUNT: u32 = 2;
-
-fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
-    Ok(match command::parse(command::ALL, tokens)? {
-        Parsed::Publish { value, count } => Command::Publish { value, count },
-    })
-}
 
 fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
     Command::Publish { value: (number % (MAX_VALUE / 2)) as u32 * 2 + 1, count: WORKLOAD_COUNT }
@@ -50,7 +43,7 @@ impl LabModel for WorkQueueModel {
                 settings.read(setting::PUBLISHES),
                 next_command,
             )),
-            parse_command,
+            parse_command: command::parse_listed,
         };
         let roles = [(1, BROKER), (settings.read(setting::WORKERS), WORKER)];
         let clients = settings.read(setting::PUBLISHERS);
