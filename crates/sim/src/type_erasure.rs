@@ -555,6 +555,22 @@ pub struct TypedFactory<P: Protocol> {
     pub parse_command: fn(&[&str]) -> Result<P::Command, ParseCommandError>,
 }
 
+impl<P: Protocol> TypedFactory<P> {
+    /// Creates a factory without a workload, whose nodes receive only scheduled commands.
+    pub fn new(
+        params: P::Params,
+        parse_command: fn(&[&str]) -> Result<P::Command, ParseCommandError>,
+    ) -> Self {
+        Self { params: Arc::new(params), workload: None, parse_command }
+    }
+
+    /// Makes every client issue the commands of `workload`.
+    #[must_use]
+    pub fn with_workload(self, workload: ClientWorkload<P>) -> Self {
+        Self { workload: Some(workload), ..self }
+    }
+}
+
 impl<P: Protocol<Command = Uninhabited>> TypedFactory<P> {
     /// Creates a factory for a protocol that accepts no commands.
     pub fn without_commands(params: P::Params) -> Self {
@@ -562,7 +578,7 @@ impl<P: Protocol<Command = Uninhabited>> TypedFactory<P> {
             let word = tokens.first().copied().unwrap_or_default().to_owned();
             Err(ParseCommandError::Unknown { word, known: Vec::new() })
         };
-        Self { params: Arc::new(params), workload: None, parse_command }
+        Self::new(params, parse_command)
     }
 }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::impact::FailedRequests;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{
@@ -46,16 +44,13 @@ impl LabModel for BalanceModel {
         let params = setting::params(settings);
         let registries = u16::from(params.registry().is_some());
         let roles = [(params.balancers, BALANCER), (registries, REGISTRY), (params.servers, SERVER)];
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..25_000,
-                setting::THINK_US,
-                settings.read(setting::REQUESTS),
-                next_command,
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            5_000..25_000,
+            setting::THINK_US,
+            settings.read(setting::REQUESTS),
+            next_command,
+        );
+        let machine = TypedFactory::new(params, parse_command).with_workload(workload);
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), machine)
     }
 

@@ -1,7 +1,5 @@
 //! The model of broadcast: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::broadcast::{Order, Params, Process, Reliability, Rule, WINDOW};
 
@@ -55,8 +53,7 @@ impl LabModel for BroadcastModel {
             max_ack_delay_us: max_ack_delay_us(settings),
             ..setting::params(settings)
         };
-        let factory =
-            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
+        let factory = TypedFactory::new(params, command::parse_listed);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(settings.read(setting::PROCESSES), 0)], 0, factory)

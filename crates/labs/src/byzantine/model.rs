@@ -1,7 +1,5 @@
 //! The model of the generals: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::{COMMANDER, Command, General, Order, Params, Rule, Tactic};
 
@@ -50,11 +48,7 @@ impl LabModel for GeneralsModel {
             traitors: candidates.take(settings.read(setting::TRAITORS).into()).collect(),
             ..setting::params(settings)
         };
-        ClusterSpec::new(
-            &[(generals, 0)],
-            0,
-            TypedFactory { params: Arc::new(params), workload: None, parse_command },
-        )
+        ClusterSpec::new(&[(generals, 0)], 0, TypedFactory::new(params, parse_command))
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

@@ -1,7 +1,5 @@
 //! The model of logical clocks: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::logical::{ClockKind, Params, Process, Rule};
 
@@ -42,8 +40,7 @@ impl LabModel for LogicalModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Process> {
         let params = Params { clock: self.clock, ..setting::params(settings) };
-        let factory =
-            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
+        let factory = TypedFactory::new(params, command::parse_listed);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(settings.read(setting::PROCESSES), 0)], 0, factory)

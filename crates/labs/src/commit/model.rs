@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, PARTICIPANT, Params, Rule, TransferPart, Variant as Protocol,
@@ -43,16 +41,13 @@ impl LabModel for CommitModel {
         let participants = settings.read(setting::PARTICIPANTS);
         let params = self.params(settings);
         let roles = [(1, COORDINATOR), (participants, PARTICIPANT), (2 * params.faults, ACCEPTOR)];
-        let factory = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..25_000,
-                setting::THINK_US,
-                settings.read(setting::TRANSFERS),
-                move |params, _, _, env| random_transfer(participants.into(), params, env),
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            5_000..25_000,
+            setting::THINK_US,
+            settings.read(setting::TRANSFERS),
+            move |params, _, _, env| random_transfer(participants.into(), params, env),
+        );
+        let factory = TypedFactory::new(params, parse_command).with_workload(workload);
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
             ..ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)

@@ -1,7 +1,5 @@
 //! The model of replicated data types: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::{Command, DataType, Item, Kind, Params, REPLICAS, Replica, Rule};
 
@@ -76,7 +74,7 @@ impl LabModel for CrdtModel {
             interval_us: self.edit_interval_us(settings),
             ..setting::params(settings)
         };
-        let factory = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let factory = TypedFactory::new(params, parse_command);
         ClusterSpec { has_durable_notes: true, ..ClusterSpec::new(&[(REPLICAS.len() as u16, 0)], 0, factory) }
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::{DetectionMethod, Member, Rule};
 
@@ -21,11 +19,7 @@ impl LabModel for DetectorModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Member> {
-        let machine = TypedFactory {
-            params: Arc::new(setting::params(settings)),
-            workload: None,
-            parse_command: command::parse_listed,
-        };
+        let machine = TypedFactory::new(setting::params(settings), command::parse_listed);
         ClusterSpec::new(&[(settings.read(setting::MEMBERS), 0)], 0, machine)
     }
 

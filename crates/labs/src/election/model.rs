@@ -59,8 +59,7 @@ impl LabModel for ElectionModel {
         let params = self.params(settings);
         let servers = if self.algorithm.uses_service() { params.service.count } else { 0 };
         let roles = [(params.participants, PARTICIPANT), (servers, 0)];
-        let factory =
-            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
+        let factory = TypedFactory::new(params, command::parse_listed);
         ClusterSpec::new(&roles, 0, factory)
     }
 

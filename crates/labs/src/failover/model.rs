@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::impact::LostWrites;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
@@ -27,16 +25,14 @@ impl LabModel for FailoverModel {
 
     /// Puts each site in its own zone and all other nodes in a third.
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Failover> {
-        let machine = TypedFactory {
-            params: Arc::new(setting::params(settings)),
-            workload: Some(settings.workload(
-                20_000..60_000,
-                setting::THINK_US,
-                settings.read(setting::OPERATIONS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload = settings.workload(
+            20_000..60_000,
+            setting::THINK_US,
+            settings.read(setting::OPERATIONS),
+            next_command,
+        );
+        let machine =
+            TypedFactory::new(setting::params(settings), command::parse_listed).with_workload(workload);
         let clients = settings.read(setting::CLIENTS);
         let mut cluster = ClusterSpec::new(&[(SITES.len() as u16, SITE), (1, WITNESS)], clients, machine);
         for node in &mut cluster.nodes {

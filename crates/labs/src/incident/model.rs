@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::impact::FailedRequests;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::incident::{
@@ -63,16 +61,13 @@ impl LabModel for IncidentModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<IncidentNode> {
         let params = params(settings);
         let (console, clients) = (params.console, settings.read(setting::CLIENTS));
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..25_000,
-                setting::THINK_US,
-                settings.read(setting::REQUESTS),
-                next_command,
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            5_000..25_000,
+            setting::THINK_US,
+            settings.read(setting::REQUESTS),
+            next_command,
+        );
+        let machine = TypedFactory::new(params, parse_command).with_workload(workload);
         let roles = [(1, BALANCER), (1, MONITOR), (hosts().count() as u16, HOST)];
         let mut cluster = ClusterSpec::new(&roles, clients + u16::from(console.is_some()), machine);
         for node in &mut cluster.nodes {

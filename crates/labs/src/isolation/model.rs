@@ -1,7 +1,5 @@
 //! The model of a database and its sessions: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::{Isolation, Level, Params, Rule, Scenario, Schedule};
 
@@ -50,8 +48,7 @@ impl LabModel for IsolationModel {
             ..setting::params(settings)
         };
         let sessions = params.sessions();
-        let factory =
-            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
+        let factory = TypedFactory::new(params, command::parse_listed);
         ClusterSpec { has_durable_notes: true, ..ClusterSpec::new(&[(1, 0)], sessions, factory) }
     }
 

@@ -63,16 +63,13 @@ impl LabModel for LockModel {
         let params = self.params(settings);
         let servers = if self.protocol.uses_service() { params.service.count } else { 0 };
         let roles = [(1, RESOURCE), (params.stores, STORE), (params.machines, MUTEX), (servers, SERVICE)];
-        let factory = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                2_000..12_000,
-                setting::THINK_US,
-                settings.read(setting::INCREMENTS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload = settings.workload(
+            2_000..12_000,
+            setting::THINK_US,
+            settings.read(setting::INCREMENTS),
+            next_command,
+        );
+        let factory = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         ClusterSpec {
             writeback_delay_us: LAZY_WRITE_US,
             ..ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)

@@ -25,8 +25,7 @@ impl LabModel for MapReduceModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MapReduce> {
         let params = params(settings);
         let roles = [(1, MASTER), (params.workers, WORKER)];
-        let machine =
-            TypedFactory { params: Arc::new(params), workload: None, parse_command: command::parse_listed };
+        let machine = TypedFactory::new(params, command::parse_listed);
         ClusterSpec::new(&roles, 0, machine)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, Paxos, Rule};
 
@@ -54,16 +52,13 @@ impl LabModel for PaxosModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Paxos> {
         let params = setting::params(settings);
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
-        let factory = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::PROPOSALS),
-                next_command,
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            5_000..15_000,
+            setting::THINK_US,
+            settings.read(setting::PROPOSALS),
+            next_command,
+        );
+        let factory = TypedFactory::new(params, parse_command).with_workload(workload);
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::queue::{
@@ -47,16 +45,9 @@ impl LabModel for QueueModel {
         let producers = params.producers;
         let clients = producers + settings.read(setting::CONSUMERS);
         let roles = [(1, CONTROLLER), (params.brokers, BROKER)];
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::SENDS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload =
+            settings.workload(5_000..15_000, setting::THINK_US, settings.read(setting::SENDS), next_command);
+        let machine = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         let mut cluster = ClusterSpec::new(&roles, clients, machine);
         for node in cluster.nodes.iter_mut().filter(|node| node.id.is_client()) {
             node.role = if node.id.number() <= producers { PRODUCER } else { CONSUMER };

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Quorum, Rule};
 
@@ -40,20 +38,18 @@ impl LabModel for QuorumModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Quorum> {
-        let machine = TypedFactory {
-            params: Arc::new(setting::params(settings)),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::COMMANDS),
-                next_command,
-            )),
-            parse_command: if self.has_carts {
-                command::parse_listed
-            } else {
-                |args| command::parse(REGISTER_COMMANDS, args)
-            },
+        let workload = settings.workload(
+            5_000..15_000,
+            setting::THINK_US,
+            settings.read(setting::COMMANDS),
+            next_command,
+        );
+        let parse_command: fn(&[&str]) -> _ = if self.has_carts {
+            command::parse_listed
+        } else {
+            |args| command::parse(REGISTER_COMMANDS, args)
         };
+        let machine = TypedFactory::new(setting::params(settings), parse_command).with_workload(workload);
         ClusterSpec::new(&[(settings.read(setting::SERVERS), 0)], settings.read(setting::CLIENTS), machine)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::ConservedQuantity;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::recovery::{Order, Params, RecoveryNode, Rule};
@@ -34,16 +32,14 @@ impl LabModel for RecoveryModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<RecoveryNode> {
         let branches = settings.read(setting::BRANCHES);
-        let machine = TypedFactory {
-            params: Arc::new(setting::params(settings)),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::COMMANDS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload = settings.workload(
+            5_000..15_000,
+            setting::THINK_US,
+            settings.read(setting::COMMANDS),
+            next_command,
+        );
+        let machine =
+            TypedFactory::new(setting::params(settings), command::parse_listed).with_workload(workload);
         ClusterSpec::new(&[(branches, 0)], settings.read(setting::CLIENTS), machine)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::impact::LostWrites;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::replication::{
@@ -45,16 +43,13 @@ impl LabModel for ReplicationModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Replication> {
         let params = setting::params(settings);
         let servers = params.standbys + 1;
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                20_000..60_000,
-                setting::THINK_US,
-                settings.read(setting::OPERATIONS),
-                next_command,
-            )),
-            parse_command,
-        };
+        let workload = settings.workload(
+            20_000..60_000,
+            setting::THINK_US,
+            settings.read(setting::OPERATIONS),
+            next_command,
+        );
+        let machine = TypedFactory::new(params, parse_command).with_workload(workload);
         ClusterSpec::new(&[(servers, SERVER), (1, MANAGER)], settings.read(setting::CLIENTS), machine)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::saga::{Command, CoordinationStyle, ORDERS, PAYMENT, Params, Rule, SELLER, Saga};
 
@@ -40,16 +38,9 @@ impl LabModel for SagaModel {
             ..setting::params(settings)
         };
         let roles = [(1, ORDERS), (1, PAYMENT), (params.sellers, SELLER)];
-        let factory = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..25_000,
-                setting::THINK_US,
-                settings.read(setting::ORDERS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload =
+            settings.workload(5_000..25_000, setting::THINK_US, settings.read(setting::ORDERS), next_command);
+        let factory = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 

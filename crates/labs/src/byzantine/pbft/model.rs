@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::byzantine::pbft::{Command, Params, PbftNode, PeerTactic, Rule};
 
@@ -46,11 +44,7 @@ impl LabModel for PbftModel {
         let requests = if settings.read(setting::AUTOMATIC) { u64::MAX } else { 0 };
         let workload =
             settings.workload(5_000..10_000, setting::THINK_US, requests, |_, _, _, _| Command::Buy);
-        let factory = TypedFactory {
-            params: Arc::new(build_params(settings)),
-            workload: Some(workload),
-            parse_command,
-        };
+        let factory = TypedFactory::new(build_params(settings), parse_command).with_workload(workload);
         let (replicas, clients) = (settings.read(setting::REPLICAS), settings.read(setting::CLIENTS));
         ClusterSpec { has_durable_notes: true, ..ClusterSpec::new(&[(replicas, 0)], clients, factory) }
     }

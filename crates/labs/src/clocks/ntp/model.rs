@@ -1,7 +1,5 @@
 //! The model: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Command, NtpNode, Params, Rule};
 
@@ -34,16 +32,12 @@ impl LabModel for NtpModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<NtpNode> {
-        let params = Arc::new(Params {
+        let params = Params {
             poll_us: settings.read(setting::POLLING).then(|| settings.read(setting::POLL_US)),
             panic_threshold_us: settings.read(setting::PANIC_THRESHOLD_S) * 1_000_000,
             ..setting::params(settings)
-        });
-        ClusterSpec::new(
-            &[(1, 0), (2, CLIENT_ROLE)],
-            0,
-            TypedFactory { params, workload: None, parse_command },
-        )
+        };
+        ClusterSpec::new(&[(1, 0), (2, CLIENT_ROLE)], 0, TypedFactory::new(params, parse_command))
     }
 
     fn properties(&self, _: &Settings) -> Vec<Property> {

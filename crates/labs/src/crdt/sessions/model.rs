@@ -1,7 +1,5 @@
 //! The model: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Operation, Params, REPLICAS, Rule, Sessions,
@@ -59,12 +57,9 @@ impl LabModel for SessionsModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Sessions> {
-        let params = Arc::new(Params {
-            is_sticky: self.is_sticky,
-            retry_us: retry_us(settings),
-            ..setting::params(settings)
-        });
-        let factory = TypedFactory { params, workload: None, parse_command };
+        let params =
+            Params { is_sticky: self.is_sticky, retry_us: retry_us(settings), ..setting::params(settings) };
+        let factory = TypedFactory::new(params, parse_command);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(3, REPLICA_ROLE), (3, CLIENT_ROLE)], 0, factory)

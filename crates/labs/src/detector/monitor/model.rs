@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::detector::monitor::{
     Command, MONITOR, MonitoringNode, NOTIFIER, Rule, SERVICE, SERVICE_COUNT,
@@ -34,7 +32,7 @@ impl LabModel for MonitorModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MonitoringNode> {
         let params = setting::params(settings);
-        let machine = TypedFactory { params: Arc::new(params), workload: None, parse_command };
+        let machine = TypedFactory::new(params, parse_command);
         ClusterSpec::new(&[(1, MONITOR), (1, NOTIFIER), (SERVICE_COUNT, SERVICE)], 1, machine)
     }
 

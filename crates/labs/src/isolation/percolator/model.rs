@@ -1,7 +1,5 @@
 //! The model: settings, cluster and commands.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Params, Percolator, Rule};
 
@@ -27,11 +25,7 @@ impl LabModel for PercolatorModel {
     }
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<Percolator> {
-        let factory = TypedFactory {
-            params: Arc::new(build_params(settings)),
-            workload: None,
-            parse_command: command::parse_listed,
-        };
+        let factory = TypedFactory::new(build_params(settings), command::parse_listed);
         ClusterSpec {
             has_durable_notes: true,
             ..ClusterSpec::new(&[(2, ROW_ROLE), (1, ORACLE_ROLE), (2, CLIENT_ROLE)], 0, factory)

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::paxos::multi::{Command, MultiPaxosNode, Params, Rule};
 use faultscope_protocol::paxos::{ACCEPTOR, LEARNER, PROPOSER};
@@ -38,16 +36,13 @@ impl LabModel for MultiPaxosModel {
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<MultiPaxosNode> {
         let params = setting::params(settings);
         let roles = [(params.proposers, PROPOSER), (params.acceptors, ACCEPTOR), (params.learners, LEARNER)];
-        let factory = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::COMMANDS),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload = settings.workload(
+            5_000..15_000,
+            setting::THINK_US,
+            settings.read(setting::COMMANDS),
+            next_command,
+        );
+        let factory = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         ClusterSpec::new(&roles, settings.read(setting::CLIENTS), factory)
     }
 

@@ -1,7 +1,5 @@
 //! The model: settings, cluster, commands and workload.
 
-use std::sync::Arc;
-
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
@@ -35,16 +33,13 @@ impl LabModel for WorkQueueModel {
 
     fn cluster_spec(&self, settings: &Settings) -> TypedCluster<WorkQueueNode> {
         let params = setting::params(settings);
-        let machine = TypedFactory {
-            params: Arc::new(params),
-            workload: Some(settings.workload(
-                5_000..15_000,
-                setting::THINK_US,
-                settings.read(setting::PUBLISHES),
-                next_command,
-            )),
-            parse_command: command::parse_listed,
-        };
+        let workload = settings.workload(
+            5_000..15_000,
+            setting::THINK_US,
+            settings.read(setting::PUBLISHES),
+            next_command,
+        );
+        let machine = TypedFactory::new(params, command::parse_listed).with_workload(workload);
         let roles = [(1, BROKER), (settings.read(setting::WORKERS), WORKER)];
         let clients = settings.read(setting::PUBLISHERS);
         ClusterSpec {
