@@ -13,7 +13,7 @@ mod params;
 mod protocol;
 mod rules;
 
-pub use faultscope_derive::{Command, Message, Note, Reply, Timer};
+pub use faultscope_derive::{Command, Message, Note, Reply, SerializeDisplay, Timer};
 pub use id::{NodeId, ParseNodeIdError};
 pub use protocol::{
     Command, Effect, Effects, Environment, Input, Message, NodeConfig, Note, Outcome, PlainData, Protocol,

@@ -81,6 +81,22 @@ pub fn derive_note(input: TokenStream) -> TokenStream {
     derive(Trait::Note, input)
 }
 
+/// Implements `serde::Serialize` by writing the value's `Display` text as a string.
+#[proc_macro_derive(SerializeDisplay)]
+pub fn derive_serialize_display(input: TokenStream) -> TokenStream {
+    let syn::DeriveInput { ident, generics, .. } = syn::parse_macro_input!(input);
+    let (parameters, arguments, bounds) = generics.split_for_impl();
+    let output = quote::quote! {
+        #[automatically_derived]
+        impl #parameters ::serde::Serialize for #ident #arguments #bounds {
+            fn serialize<S: ::serde::Serializer>(&self, serializer: S) -> ::core::result::Result<S::Ok, S::Error> {
+                serializer.collect_str(self)
+            }
+        }
+    };
+    output.into()
+}
+
 fn derive(target: Trait, input: TokenStream) -> TokenStream {
     let output = syn::parse(input).and_then(|input| expand::implement(target, &input));
     output.unwrap_or_else(syn::Error::into_compile_error).into()

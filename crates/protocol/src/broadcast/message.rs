@@ -3,10 +3,10 @@
 use std::fmt;
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The identity of a broadcast message. `B3` is the third message of `n2`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct BroadcastId {
     /// The process that broadcast the message.
     pub sender: NodeId,
@@ -25,12 +25,6 @@ impl fmt::Display for BroadcastId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let letter = ('A'..='Z').nth(usize::from(self.sender.number().saturating_sub(1)));
         write!(f, "{}{}", letter.unwrap_or('?'), self.sequence)
-    }
-}
-
-impl Serialize for BroadcastId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

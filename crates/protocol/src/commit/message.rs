@@ -4,10 +4,10 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// A unique transaction ID. `c1.17` is serial number 17 of client `c1`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct TransactionId {
     /// The requesting client.
     pub client: NodeId,
@@ -18,12 +18,6 @@ pub struct TransactionId {
 impl fmt::Display for TransactionId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.client, self.serial)
-    }
-}
-
-impl Serialize for TransactionId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

@@ -5,10 +5,12 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// A log position, ordered by epoch and then by counter.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay,
+)]
 pub struct Zxid {
     /// The epoch of the proposing leader.
     pub epoch: u32,
@@ -31,12 +33,6 @@ impl Zxid {
 impl fmt::Display for Zxid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.epoch, self.counter)
-    }
-}
-
-impl Serialize for Zxid {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The node that runs the database. Session `k` runs on client `k`.
 pub const DATABASE: NodeId = NodeId::server(1);
@@ -41,7 +41,7 @@ impl fmt::Display for Key {
 }
 
 /// Identifies a transaction. The transactions of session 2 are written `T2`, `T2.2`, `T2.3` and so on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct TxnId {
     /// The session that runs the transaction, starting at 1, or 0 for the database itself.
     pub session: u16,
@@ -67,12 +67,6 @@ impl fmt::Display for TxnId {
             1 => write!(f, "T{}", self.session),
             number => write!(f, "T{}.{number}", self.session),
         }
-    }
-}
-
-impl Serialize for TxnId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use super::{Params, Rule};
 
 /// A proposal number (§2.2). Including the proposer's id makes it unique.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Ballot {
     /// The round, starting at 1.
     pub round: u32,
@@ -20,12 +20,6 @@ pub struct Ballot {
 impl fmt::Display for Ballot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.round, self.proposer)
-    }
-}
-
-impl Serialize for Ballot {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

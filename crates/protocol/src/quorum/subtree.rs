@@ -1,12 +1,10 @@
 //! The key ranges that replicas compare during anti-entropy.
 
-use serde::{Serialize, Serializer};
-
 use super::MAX_KEYS;
 
 /// A subtree of the Merkle tree over all keys, numbered as in a binary heap: 1 is the root, with children 2
 /// and 3.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Subtree(u8);
 
 impl Subtree {
@@ -30,11 +28,5 @@ impl std::fmt::Display for Subtree {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let (first, last) = self.key_range();
         if first == last { write!(f, "k{first}") } else { write!(f, "k{first}–k{last}") }
-    }
-}
-
-impl Serialize for Subtree {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use faultscope_core::NodeId;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The identity of a writer: one incarnation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -16,7 +16,7 @@ pub struct Writer {
 }
 
 /// The version of a record.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub enum Version {
     /// A counter or wall-clock timestamp. Ties go to the greater writer.
     Number(u64, Writer),
@@ -65,12 +65,6 @@ impl fmt::Display for Version {
                 f.write_str(&entries.join(" "))
             }
         }
-    }
-}
-
-impl Serialize for Version {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

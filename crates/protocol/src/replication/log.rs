@@ -4,10 +4,10 @@ use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::PersistentMap;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 /// The ID of a client write: `a3` is c1's third write, and `b1` is c2's first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Write {
     /// The writing client.
     pub client: NodeId,
@@ -19,12 +19,6 @@ impl fmt::Display for Write {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let letter = b'a' + (self.client.number().saturating_sub(1) % 26) as u8;
         write!(f, "{}{}", char::from(letter), self.serial)
-    }
-}
-
-impl Serialize for Write {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 

@@ -24,7 +24,7 @@ use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, State, StepAction, StepResult, Timer};
 pub use note::Note;
 pub use order_service::{OrderService, Progress};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 pub use service::{AccountEntry, OutboxEvent, Service};
 
 /// The role of the order service in [`faultscope_core::NodeConfig::role`].
@@ -139,7 +139,7 @@ impl Params {
 }
 
 /// A uniquely identified booking or return. `c1.17` is the 17th order of `c1`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, faultscope_core::SerializeDisplay)]
 pub struct Order {
     /// The ordering client.
     pub client: NodeId,
@@ -152,12 +152,6 @@ pub struct Order {
 impl fmt::Display for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.client, self.number)
-    }
-}
-
-impl Serialize for Order {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(self)
     }
 }
 
