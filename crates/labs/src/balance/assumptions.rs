@@ -3,9 +3,9 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::balance::{Algorithm, Balance, HealthChecking};
 
-use super::model::{BalanceModel, MAX_LOAD};
+use super::model::BalanceModel;
 use super::strings::{self, command_name, property, setting};
-use super::{Node, properties};
+use super::{MAX_LOAD, Node, properties};
 
 /// The properties that fail if a healthy server appears faulty, because it is overloaded or given too little time.
 const AVAILABILITY: &[PropertyId] = &[property::UP_STAYS_UP, property::HEALTHY_ANSWERS];

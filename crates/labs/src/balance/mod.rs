@@ -23,6 +23,9 @@ type World<'a> = TypedWorld<'a, Balance>;
 type Node<'a> = TypedNode<'a, Balance>;
 type Step<'a> = TypedStep<'a, Balance>;
 
+/// The maximum request rate per second, or number of users, of a client.
+const MAX_LOAD: u64 = 1_000;
+
 /// The load balancing lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

@@ -13,9 +13,6 @@ use super::{World, properties, query};
 /// The model of the load balancing protocol.
 pub(super) struct BalanceModel;
 
-/// The maximum request rate per second, or number of users, of a client.
-pub(super) const MAX_LOAD: u64 = 1_000;
-
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {
         Parsed::Get { kind } => Command::Get { is_slow: kind == argument::Kind::Slow },

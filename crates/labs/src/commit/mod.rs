@@ -24,6 +24,9 @@ type World<'a> = TypedWorld<'a, Commit>;
 type Node<'a> = TypedNode<'a, Commit>;
 type Step<'a> = TypedStep<'a, Commit>;
 
+/// The maximum number of participants.
+const PARTICIPANTS_MAX: u64 = 8;
+
 /// The atomic commit lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

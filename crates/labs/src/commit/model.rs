@@ -18,7 +18,6 @@ const AMOUNT_MAX: u32 = 20;
 const OVERDRAWN_ONE_IN: u32 = 12;
 /// An amount larger than any balance.
 const OVERDRAFT_AMOUNT: i64 = 1_000_000;
-pub(super) const PARTICIPANTS_MAX: u64 = 8;
 
 pub(super) struct CommitModel {
     pub(super) protocol: Protocol,

@@ -2,9 +2,9 @@
 
 use faultscope_framework::lab::prelude::*;
 
-use super::model::{IncidentModel, MAX_REQUESTS};
+use super::model::IncidentModel;
 use super::strings::{self, command_name, property, setting};
-use super::{Node, properties, query};
+use super::{MAX_REQUESTS, Node, properties, query};
 
 /// The properties that fail if healthy replicas appear faulty.
 const DIAGNOSIS: &[PropertyId] = &[property::MASKED, property::RIGHT_ONE, property::BACK_TO_N];

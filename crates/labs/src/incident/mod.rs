@@ -23,6 +23,9 @@ type World<'a> = TypedWorld<'a, IncidentNode>;
 type Node<'a> = TypedNode<'a, IncidentNode>;
 type Step<'a> = TypedStep<'a, IncidentNode>;
 
+/// The maximum number of requests per customer, which stands for an unbounded workload.
+const MAX_REQUESTS: u64 = 1_000_000;
+
 /// The incident response lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

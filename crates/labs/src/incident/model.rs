@@ -14,9 +14,6 @@ use super::{World, properties};
 /// The model of the incident response protocol.
 pub(super) struct IncidentModel;
 
-/// The maximum number of requests per customer, which stands for an unbounded workload.
-pub(super) const MAX_REQUESTS: u64 = 1_000_000;
-
 /// Returns the fault of a day's on-call exercise.
 fn scenario(day: argument::Day) -> Command {
     match day {

@@ -24,6 +24,13 @@ type World<'a> = TypedWorld<'a, Paxos>;
 type Node<'a> = TypedNode<'a, Paxos>;
 type Step<'a> = TypedStep<'a, Paxos>;
 
+/// The maximum number of proposers, and so the number of epochs per round.
+const MAX_PROPOSERS: u64 = 5;
+/// The highest instance that a command accepts.
+const MAX_INSTANCE: u64 = 1_000_000;
+/// The highest value that a command accepts.
+const MAX_VALUE: u64 = 9_999_999;
+
 /// The Paxos lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

@@ -5,10 +5,7 @@ use faultscope_protocol::paxos::{ACCEPTOR, Command, LEARNER, PROPOSER, Params, P
 
 use super::strings::command::Parsed;
 use super::strings::{command, setting, stall};
-use super::{World, properties};
-
-/// The maximum number of proposers, and so the number of epochs per round.
-pub(super) const MAX_PROPOSERS: u64 = 5;
+use super::{MAX_VALUE, World, properties};
 
 /// The model of single-decree Paxos.
 pub(super) struct PaxosModel;
@@ -20,11 +17,6 @@ pub(super) fn stall_reason(world: &faultscope_sim::World) -> Option<StallReason>
     let total = acceptors().count();
     (up * 2 <= total).then(|| stall::TooFew { up: &up, all: &total }.reason())
 }
-
-/// The highest instance that a command accepts.
-pub(super) const MAX_INSTANCE: u64 = 1_000_000;
-/// The highest value that a command accepts.
-pub(super) const MAX_VALUE: u64 = 9_999_999;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {

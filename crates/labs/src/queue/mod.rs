@@ -25,6 +25,9 @@ type World<'a> = TypedWorld<'a, Queue>;
 type Node<'a> = TypedNode<'a, Queue>;
 type Step<'a> = TypedStep<'a, Queue>;
 
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 999_999;
+
 /// The message queue lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

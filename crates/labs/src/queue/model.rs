@@ -8,13 +8,11 @@ use faultscope_protocol::queue::{
 
 use super::properties::{self, impact};
 use super::strings::{command, setting};
-use super::{World, query};
+use super::{MAX_VALUE, World, query};
 
 pub(super) struct QueueModel {
     pub(super) setting_constraints: &'static [SettingConstraint],
 }
-
-pub(super) const MAX_VALUE: u64 = 999_999;
 
 /// The number of records per workload command. It exceeds one so that several records can be in flight.
 const RECORDS_PER_SEND: u32 = 2;

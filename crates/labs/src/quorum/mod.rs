@@ -22,6 +22,9 @@ type World<'a> = TypedWorld<'a, Quorum>;
 type Node<'a> = TypedNode<'a, Quorum>;
 type Step<'a> = TypedStep<'a, Quorum>;
 
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 9_999_999;
+
 /// The quorum lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

@@ -3,6 +3,7 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::quorum::{Command, Params, Quorum, Rule};
 
+use super::MAX_VALUE;
 use super::properties::{self, ConsistencyGuarantee};
 use super::strings::{command, setting};
 
@@ -11,9 +12,6 @@ pub(super) struct QuorumModel {
     /// Whether a value can have several items, which the command `add` extends.
     pub(super) has_carts: bool,
 }
-
-/// The largest value that a command accepts.
-pub(super) const MAX_VALUE: u64 = 9_999_999;
 
 /// The commands of the variants whose values are not carts.
 const REGISTER_COMMANDS: &[CommandSchema] = &[command::READ, command::WRITE, command::DELETE];

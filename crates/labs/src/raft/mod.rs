@@ -19,6 +19,9 @@ type World<'a> = TypedWorld<'a, Raft>;
 type Node<'a> = TypedNode<'a, Raft>;
 type Step<'a> = TypedStep<'a, Raft>;
 
+/// The keys of the replicated map.
+const KEYS: &[&str] = &["x", "y", "z"];
+
 /// The Raft lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

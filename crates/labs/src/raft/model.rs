@@ -6,9 +6,9 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::raft::{Command, MembershipMode, Params, Raft, ReadMode, Rule};
 use faultscope_sim::InterchangeableNodes;
 
-use super::World;
 use super::properties::{self, stall_reason};
 use super::strings::{command, setting};
+use super::{KEYS, World};
 
 /// The model of the Raft lab.
 pub(super) struct RaftModel {
@@ -18,8 +18,6 @@ pub(super) struct RaftModel {
 
 /// The maximum number of servers that can join during a run.
 const MAX_JOINING_SERVERS: usize = 4;
-
-pub(super) const KEYS: &[&str] = &["x", "y", "z"];
 
 const fn commands(changes: MembershipMode) -> &'static [CommandSchema] {
     match changes {

@@ -21,6 +21,10 @@ type World<'a> = TypedWorld<'a, Ring>;
 type Node<'a> = TypedNode<'a, Ring>;
 type Step<'a> = TypedStep<'a, Ring>;
 
+/// The role of every storage node except the first, which is the coordinator.
+const STORE: u8 = 0;
+const COORDINATOR: u8 = 1;
+
 /// The hash ring lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

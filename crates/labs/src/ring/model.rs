@@ -8,17 +8,13 @@ use faultscope_protocol::ring::placement::{Algorithm, PlacementScheme};
 use faultscope_protocol::ring::{Command, FIRST_NAMED_KEY, Params, Ring, Rule};
 use faultscope_sim::{ClientWorkload, MakeCommand};
 
-use super::properties;
 use super::query::{has_load_bound, has_ring};
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
+use super::{COORDINATOR, STORE, properties};
 
 /// The index of the key that the hot workload reads.
 pub(super) const HOT_KEY: u32 = 7;
-
-/// The role of every storage node except the first, which is the coordinator.
-pub(super) const STORE: u8 = 0;
-pub(super) const COORDINATOR: u8 = 1;
 
 /// The maximum number of servers in a run, including those that join later.
 const MAX_SERVERS: usize = 12;

@@ -22,6 +22,9 @@ type World<'a> = TypedWorld<'a, Saga>;
 type Node<'a> = TypedNode<'a, Saga>;
 type Step<'a> = TypedStep<'a, Saga>;
 
+/// The largest stock or count that a setting or command accepts.
+const MAX_STOCK: u64 = 99;
+
 /// The saga lab.
 pub static LAB: Lab = Lab {
     variants: VARIANTS,

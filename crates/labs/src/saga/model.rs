@@ -10,8 +10,6 @@ pub(super) struct SagaModel {
     pub(super) style: CoordinationStyle,
 }
 
-pub(super) const MAX_STOCK: u64 = 99;
-
 /// Alternates bookings and returns so that the money never runs out.
 fn next_command(_: &Params, _: NodeId, number: u64, _: &mut dyn Environment) -> Command {
     if number.is_multiple_of(2) { Command::Book } else { Command::Return }

@@ -21,9 +21,9 @@ use self::appearance::{balancer_appearance, counted, server_appearance};
 use self::history::{BalanceHistory, MAX_SPAN_US};
 use self::proxy::{BREAKER_HEIGHT, draw_proxy};
 use self::server::{draw_server, draw_server_grid};
-use super::model::{BalanceModel, MAX_LOAD};
+use super::model::BalanceModel;
 use super::strings::{self, command};
-use super::{Node, World, query};
+use super::{MAX_LOAD, Node, World, query};
 
 const FIRST_ATTEMPT: Tint = Tint::owner(0);
 const RETRY: Tint = Tint::owner(1);

@@ -19,6 +19,10 @@ type World<'a> = TypedWorld<'a, NtpNode>;
 type Node<'a> = TypedNode<'a, NtpNode>;
 type Step<'a> = TypedStep<'a, NtpNode>;
 
+const CLIENT_ROLE: u8 = 1;
+/// The most by which one command moves a clock: a day.
+const MAX_ADJUSTMENT_MS: u64 = 86_400_000;
+
 /// A run in which a latency spike makes a reply take longer than its request.
 const SLOW_REPLY_RUN: &str =
     "clocks:ignores-delay;r1;s1;poll_us=400000;@50000latency.n1-n2.60000;@170000latency.n1-n2.20000";

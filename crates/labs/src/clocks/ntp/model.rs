@@ -3,16 +3,12 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::clocks::ntp::{Command, NtpNode, Params, Rule};
 
-use super::properties;
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
+use super::{CLIENT_ROLE, properties};
 
 /// The model of a time server and its two clients.
 pub(in crate::clocks) struct NtpModel;
-
-pub(super) const CLIENT_ROLE: u8 = 1;
-/// The most by which one command moves a clock: a day.
-pub(super) const MAX_ADJUSTMENT_MS: u64 = 86_400_000;
 
 fn parse_command(tokens: &[&str]) -> Result<Command, ParseCommandError> {
     Ok(match command::parse_listed(tokens)? {

@@ -19,6 +19,13 @@ type World<'a> = TypedWorld<'a, Sessions>;
 type Node<'a> = TypedNode<'a, Sessions>;
 type Step<'a> = TypedStep<'a, Sessions>;
 
+const REPLICA_ROLE: u8 = 0;
+const CLIENT_ROLE: u8 = 1;
+/// The names of `Guarantee::ALL` in run specs.
+const GUARANTEE_IDS: [&str; 7] = ["session", "eventual", "prefix", "monotonic", "own", "bounded", "strong"];
+/// The names of `Key::ALL` in each scenario, and in traces. Commands accept all, so that scenarios can be switched.
+const KEY_IDS: [&str; 9] = ["photo", "album", "reply", "visitors", "home", "report", "x", "y", "z"];
+
 const CLAIMS: &[PropertyId] = &[
     property::READ_YOUR_WRITES,
     property::MONOTONIC_READS,

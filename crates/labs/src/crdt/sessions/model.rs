@@ -5,22 +5,12 @@ use faultscope_protocol::crdt::sessions::{
     Command, Guarantee, Key, Operation, Params, REPLICAS, Rule, Sessions,
 };
 
-use super::properties;
 use super::strings::command::Parsed;
 use super::strings::{command, setting};
+use super::{CLIENT_ROLE, REPLICA_ROLE, properties};
 use crate::crdt::strings::property;
 
 const MIN_RETRY_US: u64 = 200_000;
-
-pub(super) const REPLICA_ROLE: u8 = 0;
-pub(super) const CLIENT_ROLE: u8 = 1;
-
-/// The names of [`Guarantee::ALL`] in run specs.
-pub(super) const GUARANTEE_IDS: [&str; 7] =
-    ["session", "eventual", "prefix", "monotonic", "own", "bounded", "strong"];
-/// The names of [`Key::ALL`] in each scenario, and in traces. Commands accept all, so that scenarios can be switched.
-pub(super) const KEY_IDS: [&str; 9] =
-    ["photo", "album", "reply", "visitors", "home", "report", "x", "y", "z"];
 
 /// The model of three replicas and three clients.
 pub(in crate::crdt) struct SessionsModel {

@@ -19,6 +19,10 @@ type World<'a> = TypedWorld<'a, Percolator>;
 type Node<'a> = TypedNode<'a, Percolator>;
 type Step<'a> = TypedStep<'a, Percolator>;
 
+const ROW_ROLE: u8 = 0;
+const ORACLE_ROLE: u8 = 1;
+const CLIENT_ROLE: u8 = 2;
+
 const CLAIMS: &[PropertyId] = &[
     property::CONSISTENT_SNAPSHOTS,
     property::ATOMIC_COMMIT,

@@ -3,14 +3,10 @@
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::isolation::percolator::{Params, Percolator, Rule};
 
-use super::properties;
 use super::strings::{command, setting};
+use super::{CLIENT_ROLE, ORACLE_ROLE, ROW_ROLE, properties};
 
 const MIN_RETRY_US: u64 = 200_000;
-
-const ROW_ROLE: u8 = 0;
-const ORACLE_ROLE: u8 = 1;
-pub(super) const CLIENT_ROLE: u8 = 2;
 
 /// The model of two row servers, a timestamp oracle and two clients.
 pub(in crate::isolation) struct PercolatorModel;

@@ -21,6 +21,9 @@ type World<'a> = TypedWorld<'a, MultiPaxosNode>;
 type Node<'a> = TypedNode<'a, MultiPaxosNode>;
 type Step<'a> = TypedStep<'a, MultiPaxosNode>;
 
+/// The keys of the replicated map.
+const KEYS: &[&str] = &["x", "y", "z"];
+
 const GUARANTEES: &[PropertyId] = &[
     property::AGREEMENT,
     property::VALIDITY,

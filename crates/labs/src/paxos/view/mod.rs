@@ -13,11 +13,11 @@ use self::appearance::{ballot_appearance, client_appearance, proposer_appearance
 use self::controls::{crash_acceptor, running};
 use self::diagram::{BallotResponses, CaptionedValue, DiagramSource, StoredValues, ballot_chip, ballot_tint};
 use self::history::PaxosHistory;
-use super::model::{MAX_INSTANCE, MAX_PROPOSERS, PaxosModel};
+use super::model::PaxosModel;
 use super::properties::acceptance_tracker::learned_vote;
 use super::query::durable_slots;
 use super::strings::{self, command, property};
-use super::{Node, World};
+use super::{MAX_INSTANCE, MAX_PROPOSERS, Node, World};
 
 struct PaxosDiagramSource<'a> {
     world: World<'a>,

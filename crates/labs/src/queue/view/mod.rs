@@ -17,9 +17,9 @@ use faultscope_sim::ArmedTimer;
 
 use self::appearance::{broker_appearance, controller_appearance, log_appearance};
 use self::history::QueueHistory;
-use super::model::{MAX_VALUE, QueueModel};
+use super::model::QueueModel;
 use super::strings::{self, command, command_name, setting};
-use super::{Node, World, query};
+use super::{MAX_VALUE, Node, World, query};
 
 /// The width from which clients are drawn beside the brokers, in pixels.
 pub(super) const MIN_FLOW_WIDTH: f64 = 490.0;

@@ -2,7 +2,8 @@
 
 use faultscope_framework::lab::prelude::*;
 
-use super::model::{MAX_COUNT, WORKLOAD_COUNT, WorkQueueModel};
+use super::MAX_COUNT;
+use super::model::{WORKLOAD_COUNT, WorkQueueModel};
 use super::strings::{self, setting};
 use crate::queue::strings::DISKS_KEEP;
 

@@ -19,6 +19,11 @@ pub(super) type World<'a> = TypedWorld<'a, WorkQueueNode>;
 pub(super) type Node<'a> = TypedNode<'a, WorkQueueNode>;
 pub(super) type Step<'a> = TypedStep<'a, WorkQueueNode>;
 
+/// The largest value that a command accepts.
+const MAX_VALUE: u64 = 999_999;
+/// The most messages that one command publishes.
+const MAX_COUNT: u64 = 50;
+
 /// Counterexample: n2 crashes while holding three auto-acknowledged messages.
 const LOST_AFTER_AUTO_ACK: &str = "queue:auto-ack;r1;s1;publishes=0;workers=1;latency_us=2000-2000;\
     @50000do.c1.publish.1.3;@60000crash.n2;@200000restart.n2";

@@ -4,16 +4,14 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::with_presets;
 use faultscope_protocol::queue::work_queue::{BROKER, Command, Params, Rule, WORKER, WorkQueueNode};
 
-use super::World;
 use super::properties::all;
 use super::strings::{command, setting, stall};
+use super::{MAX_VALUE, World};
 
 pub(in crate::queue) struct WorkQueueModel {
     pub(super) setting_constraints: &'static [SettingConstraint],
 }
 
-pub(super) const MAX_VALUE: u64 = 999_999;
-pub(super) const MAX_COUNT: u64 = 50;
 /// The number of messages in each command of the workload.
 pub(super) const WORKLOAD_COUNT: u32 = 2;
 

@@ -12,10 +12,10 @@ use faultscope_protocol::quorum::{Command, Message, Params, Quorum, Record, Reco
 
 use self::appearance::{client_appearance, replica_appearance};
 use self::history::{QuorumHistory, QuorumSet};
-use super::model::{MAX_VALUE, QuorumModel};
+use super::model::QuorumModel;
 use super::query::{self, Store, storage};
 use super::strings::{self, command, format_items, format_value, setting};
-use super::{Node, World};
+use super::{MAX_VALUE, Node, World};
 
 /// The height of a quorum outline's label, in pixels.
 const LABEL_HEIGHT: f64 = 18.0;

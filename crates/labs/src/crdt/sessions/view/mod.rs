@@ -8,10 +8,10 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Guarantee, Message, REPLICAS, Sessions};
 
 use self::history::Recent;
-use super::model::{GUARANTEE_IDS, SessionsModel};
+use super::model::SessionsModel;
 use super::strings::setting::Scenario;
 use super::strings::{self, command_name, setting};
-use super::{Node, World, query};
+use super::{GUARANTEE_IDS, Node, World, query};
 use crate::crdt::strings::property;
 
 impl LabView for SessionsModel {

@@ -6,10 +6,9 @@ use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::crdt::sessions::{CLIENTS, Key, LOGGED_VERSIONS, Replica, Versions};
 
 use super::history::Recent;
-use crate::crdt::sessions::model::KEY_IDS;
 use crate::crdt::sessions::strings::setting::{self, Scenario};
 use crate::crdt::sessions::strings::{self, command_name};
-use crate::crdt::sessions::{World, query};
+use crate::crdt::sessions::{KEY_IDS, World, query};
 
 const READ: u32 = 0;
 const WRITE: u32 = 1;

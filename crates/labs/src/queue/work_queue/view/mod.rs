@@ -11,10 +11,10 @@ use faultscope_protocol::queue::work_queue::{BROKER, Message, WORKER, WorkQueueN
 
 use self::fields::state;
 use self::history::WorkQueueHistory;
-use super::model::{MAX_VALUE, WorkQueueModel};
+use super::model::WorkQueueModel;
 use super::query::{flushed_count, queued_messages};
 use super::strings::{self, command};
-use super::{Node, World};
+use super::{MAX_VALUE, Node, World};
 use crate::queue::strings::{ACK, timer_name};
 use crate::queue::view::{MIN_FLOW_WIDTH, work_progress};
 
