@@ -42,7 +42,7 @@ pub enum Vote {
 }
 
 /// The state of a transaction at one node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum State {
     /// Not yet voted; the node may still abort unilaterally.
@@ -96,7 +96,7 @@ impl fmt::Display for Ballot {
 pub type AcceptedVotes = VecMap<NodeId, (Ballot, Vote)>;
 
 /// The reason for a NO vote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NoVoteReason {
     /// An account is locked by another transaction.
@@ -116,7 +116,7 @@ pub enum NoVoteReason {
 }
 
 /// A debit or a credit of one account at one participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct AccountChange {
     /// The account's number at its participant, from 1.
     pub account: u32,
@@ -125,7 +125,7 @@ pub struct AccountChange {
 }
 
 /// One leg of a transfer: a debit or credit at a given participant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct TransferPart {
     /// The participant that holds the account.
     pub participant: NodeId,
@@ -136,7 +136,7 @@ pub struct TransferPart {
 }
 
 /// A message of any of the atomic commit protocols.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Client to coordinator: run this transaction.
     Begin {

@@ -59,7 +59,7 @@ impl Replica {
 }
 
 /// A remediation requested by the on-call engineer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum OperatorAction {
     /// Restarts the replica on a host.

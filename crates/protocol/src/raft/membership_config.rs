@@ -6,7 +6,7 @@ use serde::{Serialize, Serializer};
 use super::NodeEffects;
 
 /// A bit set of the servers `n1` to `n16`. Other ids are ignored.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MemberSet(u16);
 
 impl MemberSet {
@@ -81,7 +81,7 @@ impl Serialize for MemberSet {
 }
 
 /// A cluster configuration and the index of the entry that introduced it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct MembershipConfig {
     /// The voting servers.
     pub members: MemberSet,

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::log::{Entry, LogOperation, Snapshot, Value};
 
 /// A Raft message: the requests and responses of the two RPCs in Figure 2, of clients, and of the extensions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Invoked by candidates to gather votes (§5.2).
     RequestVote {

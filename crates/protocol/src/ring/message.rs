@@ -21,7 +21,7 @@ pub struct Version {
 }
 
 /// A value with its version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Item {
     /// The version, which decides between two copies of a key.
     pub stamp: Version,
@@ -38,7 +38,7 @@ impl Item {
 
 /// A message between ring nodes. `view` is the sender's view number. On a mismatch, the recipient ignores the
 /// request and makes sure that both sides get the newer view.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, faultscope_core::Message)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, faultscope_core::Message)]
 pub enum Message {
     /// Reads a key from one replica.
     Get {

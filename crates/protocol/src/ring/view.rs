@@ -1,5 +1,6 @@
 //! Membership views: the members, the pending change and the resulting key placement.
 
+use std::cmp::Ordering;
 use std::borrow::Cow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -15,7 +16,7 @@ use super::placement::{Algorithm, MovedKey, Placement, PlacementScheme, Proxy, V
 use super::{Params, Rule};
 
 /// The type of a membership change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ChangeKind {
     /// A new node takes over key ranges from the members.
@@ -28,7 +29,7 @@ pub enum ChangeKind {
 
 /// The phase of a membership change. Members are at most one phase apart, because the coordinator starts a
 /// phase only after all have acknowledged the previous one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Phase {
     /// Keys are copied. Reads go to the old replicas, writes to old and new ones (pending ranges).
@@ -40,7 +41,7 @@ pub enum Phase {
 }
 
 /// A membership change in progress.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct MembershipChange {
     /// The type of change.
     pub kind: ChangeKind,
@@ -54,7 +55,7 @@ pub struct MembershipChange {
 ///
 /// Comparison, hashing and formatting use only the version and membership. The lookup tables are derived from
 /// those and the run's [`Params`].
-#[derive(Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct View {
     version: u64,
     #[serde(flatten)]
@@ -75,7 +76,7 @@ impl Clone for InitialViewCache {
 }
 
 /// The part of a view that the coordinator decides.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Membership {
     /// The members before the pending change, in join order.
     pub members: Vec<NodeId>,
@@ -95,7 +96,7 @@ pub struct Membership {
 ///
 /// Empty if the algorithm has no slots or the initial assignment still applies. An empty table does not
 /// affect a run's fingerprint.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct SlotTable(Vec<(u64, NodeId)>);
 
 impl SlotTable {
@@ -438,6 +439,18 @@ impl<T> PartialEq for CachedValue<T> {
 }
 
 impl<T> Eq for CachedValue<T> {}
+
+impl<T> PartialOrd for CachedValue<T> {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl<T> Ord for CachedValue<T> {
+    fn cmp(&self, _: &Self) -> Ordering {
+        Ordering::Equal
+    }
+}
 
 impl<T> Hash for CachedValue<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
