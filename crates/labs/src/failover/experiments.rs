@@ -2,13 +2,13 @@
 
 use faultscope_framework::lab::prelude::*;
 use faultscope_framework::lab::schema::SettingKey;
-use faultscope_protocol::failover::{Note, Reply, SITES};
+use faultscope_protocol::failover::{Note, SITES};
 use faultscope_protocol::replication::Write;
 use faultscope_sim::NodeAction;
 use strings::{experiment, setting};
 
 use super::model::FailoverModel;
-use super::query::site_of;
+use super::query::{acknowledged_write, site_of};
 use super::strings::setting as lab_setting;
 use super::{ASYNC, Step, WITH_WITNESS, World};
 
@@ -23,13 +23,6 @@ const SECOND_US: u64 = 1_000_000;
 /// Returns a time within the span, spread evenly even over a small number of seeds.
 const fn spread_time_us(seed: u64, from_us: u64, span_us: u64) -> u64 {
     from_us + seed % 1_000 * 618 % 1_000 * span_us / 1_000
-}
-
-fn acknowledged_write(step: Step<'_>) -> Option<Write> {
-    match *step.reply()? {
-        Reply::Written { write } => Some(write),
-        Reply::Begun | Reply::WrongRole => None,
-    }
 }
 
 /// Measures each phase of an outage, and their sum.

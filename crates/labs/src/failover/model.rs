@@ -2,10 +2,10 @@
 
 use faultscope_framework::lab::impact::LostWrites;
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::failover::{Command, Failover, Params, Reply, Rule, SITE, SITES, WITNESS};
+use faultscope_protocol::failover::{Command, Failover, Params, Rule, SITE, SITES, WITNESS};
 
 use super::strings::{command, setting, stall};
-use super::{Step, World, properties, query};
+use super::{World, properties, query};
 
 /// The model of the failover protocol.
 pub(super) struct FailoverModel;
@@ -51,10 +51,7 @@ impl LabModel for FailoverModel {
 
     fn impact_meter(&self) -> Option<Box<dyn ImpactMeter>> {
         Some(Box::new(LostWrites::new(
-            |step| match Step::from(step).reply()? {
-                Reply::Written { write } => Some(*write),
-                _ => None,
-            },
+            |step| query::acknowledged_write(step.into()),
             |world| {
                 let world = World::from(world);
                 let log = query::log_of(world.node(query::latest_view(world)?.active)?)?;

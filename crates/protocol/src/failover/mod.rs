@@ -24,7 +24,7 @@ use faultscope_core::{Effects, Input, NodeId, Protocol, params, rules};
 pub use message::{Command, Message, Reply, Timer};
 pub use note::Note;
 use serde::Serialize;
-pub use site::{ActiveState, FailoverMilestones, Site};
+pub use site::{ActiveState, FailoverMilestones, Site, peer_of};
 pub use witness::Witness;
 
 use crate::replication::Log;

@@ -67,7 +67,8 @@ pub struct Site {
     pub outage: FailoverMilestones,
 }
 
-fn peer_of(site: NodeId) -> NodeId {
+/// Returns the other site.
+pub fn peer_of(site: NodeId) -> NodeId {
     if site == SITES[0] { SITES[1] } else { SITES[0] }
 }
 

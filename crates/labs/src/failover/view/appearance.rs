@@ -1,7 +1,7 @@
 //! Names and summaries of nodes. The active site has a thick outline, which is dashed while it is starting.
 
 use faultscope_framework::lab::prelude::*;
-use faultscope_protocol::failover::{Client, Site};
+use faultscope_protocol::failover::{Client, Site, peer_of};
 
 use super::format_epoch;
 use crate::failover::{Node, World, query, strings};
@@ -21,7 +21,7 @@ pub(super) fn site_appearance(world: World<'_>, node: Node<'_>, site: &Site, lan
         Some(_) => (Outline::Tentative, strings::STARTING),
         None => (Outline::Plain, strings::STANDBY),
     };
-    let peer = site_name(query::peer_of(node.id), lang);
+    let peer = site_name(peer_of(node.id), lang);
     let about_peer = |text: LocalizedText| (fill!(text, lang, site = peer), Severity::Warn);
     let is_blocked = query::blocking_peer(world, node).is_some();
     let (remark, severity) = match site.leading {

@@ -1,6 +1,7 @@
 //! A site with its log, in which the orders that a failover would lose or has lost are marked.
 
 use faultscope_framework::lab::prelude::*;
+use faultscope_protocol::failover::peer_of;
 use faultscope_protocol::replication::{Log, Record, Write};
 
 use super::draw_timer;
@@ -31,7 +32,7 @@ pub(super) fn draw_site(
         style.icon = None;
     }
     let mut inside = diagram.node(node.id, zone, &style);
-    let (Some(log), Some(peer)) = (query::log_of(node), world.node(query::peer_of(node.id))) else { return };
+    let (Some(log), Some(peer)) = (query::log_of(node), world.node(peer_of(node.id))) else { return };
     let peer_log = query::log_of(peer);
     let shows_losses = !diagram.options.is_question_open;
     let is_active = query::active_site(world).is_some_and(|(id, _)| id == node.id);

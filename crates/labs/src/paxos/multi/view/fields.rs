@@ -9,6 +9,7 @@ use faultscope_protocol::paxos::{Ballot, LEARNER, PROPOSER};
 
 use crate::paxos::multi::Node;
 use crate::paxos::multi::query::durable_acceptor_state;
+use crate::paxos::query::role_key;
 
 const MAX_LISTED_SLOTS: usize = 24;
 
@@ -21,16 +22,7 @@ pub(super) fn state(node: Node<'_>) -> Map<String, Value> {
         Some(MultiPaxosNode::Client(client)) => client_state(client),
         None => node.durable().map_or_else(|| json!({}), |stable| disk_state(node, stable)),
     };
-    merge_fields([json!({ "role": role_name(node) }), value])
-}
-
-fn role_name(node: Node<'_>) -> &'static str {
-    match node.role() {
-        _ if node.id.is_client() => "client",
-        PROPOSER => "proposer",
-        LEARNER => "learner",
-        _ => "acceptor",
-    }
+    merge_fields([json!({ "role": role_key(&node) }), value])
 }
 
 fn proposer_state(node: Node<'_>, proposer: &Proposer) -> Value {
