@@ -1,7 +1,7 @@
 //! Membership views: the members, the pending change and the resulting key placement.
 
-use std::cmp::Ordering;
 use std::borrow::Cow;
+use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
