@@ -3,6 +3,7 @@
 use faultscope_assignment::{Answer, Assignment, Item, Name, Place, Scorecard, TaskList, Work};
 
 use super::axe::{Audit, assert_no_violations};
+use super::binaries::wait_for_text;
 use super::exports::CAPTURE_DOWNLOADS_JS;
 use crate::prelude::*;
 
@@ -37,10 +38,6 @@ pub(super) fn drop_js(files: &[String]) -> String {
         }})(new DataTransfer())",
         json!(files)
     )
-}
-
-fn wait_for_text(page: &mut Page, selector: &str, text: &str) {
-    page.wait_for(&format!("document.querySelector('{selector}')?.textContent.includes('{text}')"));
 }
 
 fn is_visible(page: &mut Page, selector: &str) -> bool {
