@@ -142,7 +142,7 @@ fn invalid_comparison_falls_back_to_first_run() {
 }
 
 fn compared_diagrams_stack_on_phone(lab: &'static Lab) {
-    let text = format!("{}&vs={}", super::lab_page::spec_at_step(lab, 60), other_variant(lab));
+    let text = format!("{}&vs={}", spec_at_step(lab, 60), other_variant(lab));
     let mut page = Page::open_run(&text, View::PHONE);
     page.wait_for("document.querySelector('.comparison')");
     page.settle();

@@ -50,7 +50,7 @@ fn lab_is_usable_without_mouse(lab: &'static Lab) {
 
 fn keys_select_and_deselect_nodes() {
     let lab = LABS[0];
-    let mut page = Page::open(&format!("#{}", super::lab_page::spec_at_step(lab, 40)), View::DESKTOP);
+    let mut page = Page::open(&format!("#{}", spec_at_step(lab, 40)), View::DESKTOP);
     wait_for_lab(&mut page, lab.id);
     let before = diagram_svg(&mut page);
     page.key("n");

@@ -93,7 +93,7 @@ fn lesson_is_announced_in_order() {
             page.fast_forward_until(&format!(
                 "document.querySelector('.narration').textContent === {sentence:?}"
             ));
-            super::lab_page::wait_for_lesson_text(&mut page);
+            wait_for_lesson_text(&mut page);
             let lines = transcript(&mut page, "region", region);
             if std::env::args().any(|arg| arg == "--nocapture") {
                 println!("---- {}\n{}", lab.id, lines.join("\n"));

@@ -145,7 +145,7 @@ fn language_and_theme_apply_and_persist(lab: &'static Lab) {
     assert_ne!(diagram_svg(&mut page), light);
     let background = page.eval("getComputedStyle(document.body).backgroundColor");
 
-    super::lab_page::reload(&mut page, lab.id);
+    reload(&mut page, lab.id);
     assert_eq!(page.eval("document.documentElement.lang"), "zh-CN", "the language should persist");
     assert_eq!(page.eval("document.documentElement.dataset.theme"), "dark");
     assert_eq!(page.eval("getComputedStyle(document.body).backgroundColor"), background);

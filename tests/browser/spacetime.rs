@@ -199,7 +199,7 @@ fn dragged_cut_reports_consistency() {
         text_content(page, ".spacetime-caption")
     };
     assert!(read_caption(&mut page).contains("= 300. Consistent"), "a vertical cut should be consistent");
-    let now_us = super::lab_page::now_us(&mut page);
+    let now_us = now_us(&mut page);
     let (from, to) = (lane_position(&mut page, "n1", now_us), lane_position(&mut page, "n1", now_us / 2));
     page.drag(from, to);
     let caption = read_caption(&mut page);
