@@ -11,6 +11,8 @@ fn main() -> Result<()> {
         .input_path(module)
         .web(true)?
         .keep_lld_exports(true)
+        // Demangling 200,000 names would delay every development build. The release build has no names.
+        .demangle(false)
         .omit_default_module_path(false)
         .out_name(name)
         .generate_output()?;
