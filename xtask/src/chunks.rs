@@ -19,10 +19,9 @@ use data_encoding::{BASE64, HEXLOWER};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use crate::console;
-use crate::postprocess::minify_js;
-use crate::site::APP_NAME;
 use crate::workspace;
+use crate::workspace::APP_NAME;
+use crate::{console, minify_js};
 
 /// Directory of the chunk files within the site.
 pub(crate) const CHUNK_DIR: &str = "chunks";

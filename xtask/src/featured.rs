@@ -4,9 +4,9 @@ use anyhow::{Context, Result, bail};
 use faultscope_i18n::{Entry, parse};
 use fs_err as fs;
 
+use crate::i18n_fields::{bilingual, field};
 use crate::lab_selection::LabSelection;
 use crate::labs::{Bilingual, Cli, CliProfile};
-use crate::postprocess::text::{bilingual, field};
 use crate::workspace;
 
 const SOURCE: &str = "static/featured.i18n";

@@ -15,10 +15,9 @@ use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
 use crate::content::FRAMES_FOLDER;
-use crate::dist::{self, single_file};
 use crate::labs::CliProfile;
 use crate::postprocess::first_frames;
-use crate::{licenses, workspace};
+use crate::{dist, licenses, single_file, workspace};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const LICENSE_EXPRESSION: &str = env!("CARGO_PKG_LICENSE");

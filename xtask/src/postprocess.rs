@@ -16,7 +16,6 @@ mod embed;
 pub(crate) mod first_frames;
 mod glossary;
 pub(crate) mod html;
-pub(crate) mod minify_js;
 pub(crate) mod offline;
 pub(crate) mod playground;
 pub(crate) mod shell;
@@ -36,8 +35,16 @@ use fs_err as fs;
 use crate::content::{GeneratedContent, SEARCH_INDEX_FILE};
 use crate::lab_selection::LabSelection;
 use crate::labs::CliProfile;
-use crate::site::{APP_NAME, BuildMode};
-use crate::{chunks, featured, workspace};
+use crate::workspace::APP_NAME;
+use crate::{chunks, featured, minify_js, workspace};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BuildMode {
+    /// Optimised for size and cached for offline use.
+    Release,
+    /// Optimised for fast local rebuilds.
+    Development,
+}
 
 /// Post-processes the site in Trunk's staging directory.
 pub(crate) fn run() -> Result<()> {

@@ -16,8 +16,9 @@ use status_page::StatusPage;
 
 use crate::console::with_progress;
 use crate::content::GeneratedContent;
-use crate::site::{self, BuildMode, CompiledApp};
-use crate::{dist, workspace};
+use crate::postprocess::BuildMode;
+use crate::site::{self, CompiledApp};
+use crate::{staging, workspace};
 
 const DEFAULT_PORT: u16 = 8080;
 
@@ -74,7 +75,7 @@ fn rebuild(
     published: &mut Option<GeneratedContent>,
 ) -> Result<()> {
     let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
-        dist::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
+        staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
     };
     // The page does not wait for the generated content, which needs a native build of the labs.
     let mut content = None;

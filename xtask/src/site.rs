@@ -13,29 +13,18 @@ use anyhow::{Context, Result, anyhow};
 use faultscope_devserver::RELOAD_PATH;
 use fs_err as fs;
 
-use crate::console;
 use crate::content::GeneratedContent;
-use crate::dist::single_file;
 use crate::lab_selection::LabSelection;
 use crate::labs::CliProfile;
-use crate::postprocess::{self, html};
-use crate::{chunks, dist, tools, workspace};
-
-/// Name of the app's Cargo binary, and the stem of its output files.
-pub(crate) const APP_NAME: &str = "faultscope-page";
+use crate::postprocess::{self, BuildMode, html};
+use crate::workspace::APP_NAME;
+use crate::{chunks, tools, workspace};
+use crate::{console, single_file, staging};
 
 /// HTML that preloads the app's script and WebAssembly module, then starts it.
 const BOOTSTRAP_HTML: &str = "<link rel=\"modulepreload\" href=\"./PROGRAM.js\" crossorigin>\
     <link rel=\"preload\" href=\"./PROGRAM_bg.wasm\" as=\"fetch\" type=\"application/wasm\" crossorigin>\n\
     <script type=\"module\">import start from './PROGRAM.js';\nawait start({ module_or_path: './PROGRAM_bg.wasm' });</script>";
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum BuildMode {
-    /// Optimised for size and cached for offline use.
-    Release,
-    /// Optimised for fast local rebuilds.
-    Development,
-}
 
 /// What a site contains, and how its content is generated.
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -52,7 +41,7 @@ pub(crate) fn build_development(options: &Options) -> Result<()> {
     let (app, content) = build(BuildMode::Development, options, &|_| ());
     let generated = content.wait();
     let (app, generated) = (app?, generated?);
-    dist::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
+    staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, Some(&generated)))
 }
 
 /// Compiles the app, and returns it with the content that is still being generated.
@@ -161,7 +150,7 @@ impl CompiledApp {
         if !is_current {
             // If this is interrupted, the cache must match no module.
             fs::write(&previous, "")?;
-            dist::build_and_replace(&cache, |bindings| self.run_bindgen(&self.wasm, bindings))?;
+            staging::build_and_replace(&cache, |bindings| self.run_bindgen(&self.wasm, bindings))?;
             fs::write(previous, module)?;
         }
         Ok(())

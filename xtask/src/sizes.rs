@@ -14,10 +14,9 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 
 use crate::content::FRAMES_FOLDER;
-use crate::dist::single_file;
 use crate::postprocess::html;
-use crate::site::APP_NAME;
-use crate::{brotli, chunks, workspace};
+use crate::workspace::APP_NAME;
+use crate::{brotli, chunks, single_file, workspace};
 
 /// For each entry point: its name, the chunks it needs besides the main module, and its budget in
 /// Brotli-compressed bytes. "LAB" stands for any lab's chunk.

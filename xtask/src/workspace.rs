@@ -16,6 +16,9 @@ use crate::console;
 /// The package of the web app, which is built only for WebAssembly.
 pub(crate) const PAGE_PACKAGE: &str = "faultscope";
 
+/// Name of the app's Cargo binary, and the stem of its output files.
+pub(crate) const APP_NAME: &str = "faultscope-page";
+
 /// Returns the workspace root.
 ///
 /// Prefers the run-time `CARGO_MANIFEST_DIR`, because the compile-time value may belong to another checkout

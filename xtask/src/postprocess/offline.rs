@@ -11,9 +11,9 @@ use data_encoding::BASE64;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-use super::{minify_js, playground};
+use super::playground;
 use crate::chunks::{BINARY_CHUNK, CHUNK_DIR};
-use crate::workspace;
+use crate::{minify_js, workspace};
 
 /// The service worker's file name. It must never change, or browsers would keep the old worker indefinitely.
 pub(crate) const FILE_NAME: &str = "offline.js";

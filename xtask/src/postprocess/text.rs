@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result};
 use faultscope_i18n::{Entry, parse};
 
+use crate::i18n_fields::{bilingual, field};
 use crate::labs::Bilingual;
 use crate::workspace;
 
@@ -32,22 +33,6 @@ impl Labels {
         };
         Ok(values.iter().fold(self.get(id)?.to_owned(), replace))
     }
-}
-
-/// Returns a required child of an entry.
-pub(crate) fn field<'a>(entry: &'a Entry<'a>, keyword: &str) -> Result<&'a Entry<'a>> {
-    let child = entry.children.iter().find(|child| child.keyword == keyword);
-    child.with_context(|| format!("line {}: `{}` lacks `{keyword}`", entry.line, entry.keyword))
-}
-
-/// Returns the children of an entry that start with `keyword`.
-pub(super) fn fields<'a>(entry: &'a Entry<'a>, keyword: &'a str) -> impl Iterator<Item = &'a Entry<'a>> {
-    entry.children.iter().filter(move |child| child.keyword == keyword)
-}
-
-/// Reads an entry's `en:` and `zh:` children.
-pub(crate) fn bilingual(entry: &Entry<'_>) -> Result<Bilingual> {
-    Ok(Bilingual { en: field(entry, "en:")?.text(), zh: field(entry, "zh:")?.text() })
 }
 
 /// Renders an entry's `title` in the element `tag`, followed by its `lead` paragraph.

@@ -13,8 +13,8 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 
 use crate::content::SEARCH_INDEX_FILE;
-use crate::postprocess::{csp, css, html, minify_js, playground};
-use crate::{licenses, workspace};
+use crate::postprocess::{csp, css, html, playground};
+use crate::{licenses, minify_js, workspace};
 
 /// The output file, written next to `index.html`.
 pub(crate) const FILE_NAME: &str = "faultscope.html";
