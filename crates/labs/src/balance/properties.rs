@@ -59,7 +59,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
         / u64::from(settings.read(setting::WORKERS));
     let breaker_us = settings.read(setting::BREAKER).map_or(0, |_| settings.read(setting::BREAKER_OPEN_US));
     (detection_deadline_us(settings) + readmission_us + timeouts_us + drain_us + breaker_us)
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        .max(MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of whether the run has been free of injected faults for `required_us`.

@@ -268,13 +268,13 @@ pub(crate) fn server_state(server: &Server) -> Value {
     };
     let committed = server.as_leader().map_or(server.committed, |leader| leader.committed.zxid);
     let znodes = server.state.znodes.iter().filter(|(path, _)| path.as_str() != "/");
-    let znodes: serde_json::Map<String, Value> = znodes
+    let znodes: Map<String, Value> = znodes
         .map(|(path, znode)| {
             let value = json!({ "data": znode.data, "version": znode.version, "owner": znode.owner, "created": znode.created });
             (path.clone(), value)
         })
         .collect();
-    let sessions: serde_json::Map<String, Value> =
+    let sessions: Map<String, Value> =
         server.state.sessions.iter().map(|(id, session)| (id.to_string(), json!(session.client))).collect();
     json!({
         "service_role": role,

@@ -63,7 +63,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
         16
     };
     (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us())
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        .max(MIN_SETTLE_TIME_US)
 }
 
 /// The time of the last fault action, in microseconds. Actions that only choose among normal behaviours do

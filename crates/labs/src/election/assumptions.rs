@@ -130,7 +130,7 @@ impl LabAssumptions for ElectionModel {
             timeouts_us
                 + settings.read(engine::LATENCY_US).1.saturating_mul(2 * u64::from(params.participants))
         };
-        waits_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        waits_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

@@ -33,7 +33,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     let replicas = u64::from(settings.read(setting::REDUNDANCY) + settings.read(setting::STOCKS));
     (checks_us + 3 * settings.read(setting::START_US))
         .max(4 * replicas * settings.read(setting::CALL_US))
-        .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        .max(MIN_SETTLE_TIME_US)
 }
 
 /// A tracker of the last disturbance and of whether it fits the fault model: one host failing after a quiet

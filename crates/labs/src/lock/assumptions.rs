@@ -104,7 +104,7 @@ impl LabAssumptions for LockModel {
         properties::grant_timeout_us(settings)
             .saturating_mul(2)
             .max(4 * turn_us)
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+            .max(MIN_SETTLE_TIME_US)
     }
 
     fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {

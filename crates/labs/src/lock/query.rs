@@ -1,6 +1,5 @@
 //! Typed reads of the nodes' state, shared by the properties, the view and the experiments.
 
-use faultscope_core::collections;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::coordination::{Server, SessionId, State, Zxid};
 use faultscope_protocol::lock::{
@@ -83,7 +82,7 @@ pub(super) fn holders(world: World<'_>) -> Vec<NodeId> {
             newest.and_then(|(store, _)| Some(store.lock?.owner.client)).into_iter().collect()
         }
     };
-    collections::sort(&mut holders);
+    sort(&mut holders);
     holders.dedup();
     holders
 }

@@ -53,7 +53,7 @@ impl LabAssumptions for PaxosModel {
         properties::progress_timeout_us(settings)
             .saturating_mul(2)
             .max(waits_us)
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+            .max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

@@ -139,7 +139,7 @@ impl LabAssumptions for QueueModel {
             setting::POLL_INTERVAL_US,
         ];
         let longest_us = timeouts.into_iter().map(|key| settings.read(key)).max().unwrap_or(0);
-        longest_us.saturating_mul(4).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        longest_us.saturating_mul(4).max(MIN_SETTLE_TIME_US)
     }
 
     /// Allows a restarted broker to register, fetch the records it lost and rejoin the ISR, and the others to flush

@@ -35,7 +35,7 @@ fn next_command(
     params: &Params,
     client: NodeId,
     number: u64,
-    env: &mut dyn faultscope_core::Environment,
+    env: &mut dyn Environment,
 ) -> Command {
     if client == NodeId::client(1)
         && params.change_every > 0

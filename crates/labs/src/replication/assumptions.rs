@@ -56,7 +56,7 @@ impl LabAssumptions for ReplicationModel {
         let backlog = u64::from(settings.read(setting::CLIENTS)) + 10;
         (failover_us + settings.read(setting::RESEND_US) * 5)
             .max(backlog * slowdown * settings.read(setting::APPLY_US))
-            .max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+            .max(MIN_SETTLE_TIME_US)
     }
 
     fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {

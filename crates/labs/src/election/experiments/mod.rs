@@ -44,7 +44,7 @@ fn deterministic_settings(nodes: u64) -> Vec<Preset> {
 
 /// Counts the sent messages of the given kinds. The sample is censored if messages are still in flight at the
 /// end.
-fn count_messages(mut run: faultscope_sim::Run, kinds: &[&str]) -> TrialSample {
+fn count_messages(mut run: Run, kinds: &[&str]) -> TrialSample {
     let mut count = 0_u32;
     run.play_with_observer(TRIAL_DURATION_US, u64::MAX, |_, step| {
         count += step.sent.iter().filter(|sent| kinds.contains(&sent.body.name())).count() as u32;

@@ -12,7 +12,7 @@ impl LabAssumptions for MultiPaxosModel {
     /// Allows twice the progress timeout, because a request made before the faults healed may already be
     /// overdue.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
-        progress_timeout_us(settings).saturating_mul(2).max(faultscope_framework::lab::MIN_SETTLE_TIME_US)
+        progress_timeout_us(settings).saturating_mul(2).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

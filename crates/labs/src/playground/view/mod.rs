@@ -109,7 +109,7 @@ impl LabView for ChallengeModel {
         let others: Vec<NodeId> = world.servers().map(|server| server.id).skip(1).collect();
         // Clients can still reach the isolated server.
         let can_isolate = !others.is_empty() && world.partitions().is_empty();
-        let isolate = faultscope_sim::Action::Partition { from: vec![first], to: others, one_way: false };
+        let isolate = Action::Partition { from: vec![first], to: others, one_way: false };
         let client = world.clients().find(|client| client.status == Status::Up).map(|client| client.id);
         let [request_label, isolate_label, crash_label] = match settings.binary_digest() {
             Some(_) => [

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use faultscope_core::collections;
 use faultscope_framework::lab::prelude::*;
 use faultscope_protocol::ring::{Client, Items, Operation, Phase, RejectReason, Ring, Store, View};
 use serde::Serialize;
@@ -24,7 +23,7 @@ struct StoreFields {
     owned_count: u64,
     incoming: u64,
     outgoing: u64,
-    sending: collections::VecMap<String, [u32; 2]>,
+    sending: VecMap<String, [u32; 2]>,
     writes_pending: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     refused: Option<RejectReason>,
