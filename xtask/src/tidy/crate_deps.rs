@@ -15,7 +15,8 @@ struct CrateRule {
 const RULES: &[CrateRule] = &[
     CrateRule { folder: "crates/testing/", allowed: &[] },
     CrateRule { folder: "crates/i18n/", allowed: &[] },
-    CrateRule { folder: "crates/derive/", allowed: &[] },
+    // The generated code names `core`. Cargo would reject a real dependency as a cycle.
+    CrateRule { folder: "crates/derive/", allowed: &["core"] },
     CrateRule { folder: "crates/core/", allowed: &["derive"] },
     CrateRule { folder: "crates/scene/", allowed: &[] },
     CrateRule { folder: "crates/npm/", allowed: &[] },
