@@ -110,7 +110,8 @@ impl CompiledApp {
         let profile_args: &[&str] = match mode {
             // This profile optimises for size. Splitting needs symbol names and relocations.
             BuildMode::Release => &["--profile", "page", "--", "-Cstrip=none", "-Clink-arg=--emit-relocs"],
-            BuildMode::Development => &["--profile", "serve"],
+            // Names are half of the module, and the site omits them anyway.
+            BuildMode::Development => &["--profile", "serve", "--", "-Cstrip=symbols"],
         };
         workspace::build_observed(labs.apply(&mut cargo), APP_NAME, profile_args, on_built)
     }

@@ -11,8 +11,9 @@ fn main() -> Result<()> {
         .input_path(module)
         .web(true)?
         .keep_lld_exports(true)
-        // Demangling 200,000 names would delay every development build. The release build has no names.
+        // No site has function names.
         .demangle(false)
+        .remove_name_section(true)
         .omit_default_module_path(false)
         .out_name(name)
         .generate_output()?;
