@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{DisabledRules, NodeId};
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestOracle, TestRng, c, n};
+use crate::test_cluster::{ChaosStep, Network, TestCluster, TestOracle, TestRng, c, disable, n};
 use faultscope_protocol::balance::*;
 
 fn new_cluster(params: Params, clients: u16) -> TestCluster<Balance, CompletedRequests> {
@@ -33,10 +33,6 @@ impl TestCluster<Balance, CompletedRequests> {
 
     fn get(&mut self, is_slow: bool) -> u64 {
         self.command(c(1), Command::Get { is_slow })
-    }
-
-    fn count_notes(&self, name: &str) -> usize {
-        self.notes.iter().filter(|(_, note)| note.name() == name).count()
     }
 }
 
@@ -130,7 +126,7 @@ fn timed_out_request_is_retried_on_another_server() {
     cluster.advance_by(300_000);
     assert_eq!(cluster.replies.get(&op), Some(&Reply::Ended(Status::Ok)));
     assert_eq!(cluster.count_notes("retried"), 1);
-    let without = DisabledRules(1 << Rule::Redispatch as u64);
+    let without = disable!(Rule::Redispatch);
     let mut cluster = new_cluster(Params { checks: HealthChecking::None, without, ..Params::default() }, 1);
     cluster.crash(n(2));
     let op = cluster.get(false);
@@ -160,7 +156,7 @@ fn ejection_limit_keeps_servers_available() {
         (cluster.count_notes("ejected"), cluster.replies.get(&op).copied())
     };
     let refused = Some(Reply::Ended(Status::Unavailable));
-    assert_eq!(slow(DisabledRules(1 << Rule::EjectionLimit as u64)), (3, refused));
+    assert_eq!(slow(disable!(Rule::EjectionLimit)), (3, refused));
     assert_eq!(slow(DisabledRules(0)), (1, Some(Reply::Ended(Status::Ok))));
 }
 

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::NodeId;
 use faultscope_protocol::broadcast::{
     BroadcastId, Command, Dependency, Message, Note, Order, Params, Priority, Process, Reliability, Reply,
     Rule, WINDOW,
 };
 use faultscope_testing::by_tier;
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, disable, for_each_disabled_rule, n};
 
 type Cluster = TestCluster<Process>;
 
@@ -26,7 +26,7 @@ fn params(order: Order, reliability: Reliability) -> Params {
 }
 
 fn without(rule: Rule, order: Order) -> Params {
-    Params { without: DisabledRules(1 << rule as u8), ..params(order, Reliability::BestEffort) }
+    Params { without: disable!(rule), ..params(order, Reliability::BestEffort) }
 }
 
 fn group(params: Params, size: u16) -> Cluster {

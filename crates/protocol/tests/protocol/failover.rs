@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestRng, c, disable, for_each_disabled_rule, n};
 use faultscope_protocol::failover::*;
 use faultscope_protocol::replication::Write;
 
@@ -43,12 +43,8 @@ fn new_cluster(params: Params) -> Cluster {
     cluster
 }
 
-const fn disable(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 fn without(rule: Rule) -> Params {
-    Params { without: disable(rule), ..Params::default() }
+    Params { without: disable!(rule), ..Params::default() }
 }
 
 fn client_write(serial: u32) -> Write {

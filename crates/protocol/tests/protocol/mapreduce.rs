@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::mapreduce::*;
 
 /// A cluster of the master n1 and its workers.
@@ -49,10 +51,6 @@ fn new_cluster(params: Params) -> Cluster {
     let mut cluster = Cluster::new(params, &[(1, MASTER), (workers, WORKER)], 0);
     cluster.settle();
     cluster
-}
-
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
 }
 
 fn master(cluster: &Cluster) -> &Master {
@@ -116,7 +114,7 @@ fn reduce_without_pairs_concatenates_letters() {
         let words: Lines = Arc::new([Arc::from("to be to"), Arc::from(word)]);
         let text = Arc::new([words]);
         let mut cluster =
-            new_cluster(Params { without: without_rule(Rule::Pairs), max_failures: 1, text, ..params() });
+            new_cluster(Params { without: disable!(Rule::Pairs), max_failures: 1, text, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();
         run_tasks(&mut cluster);
@@ -141,7 +139,7 @@ fn replicates_input_and_counts_words() {
 
 #[test]
 fn lost_map_output_is_recomputed() {
-    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::MapAgain), false)] {
+    for (without, is_correct) in [(DisabledRules(0), true), (disable!(Rule::MapAgain), false)] {
         let mut cluster = new_cluster(Params { without, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();
@@ -190,7 +188,7 @@ fn in_memory_job_recomputes_only_lost_partitions() {
 
 #[test]
 fn backup_double_counts_without_atomic_rename() {
-    for (without, is_correct) in [(DisabledRules(0), true), (without_rule(Rule::AtomicRename), false)] {
+    for (without, is_correct) in [(DisabledRules(0), true), (disable!(Rule::AtomicRename), false)] {
         let mut cluster = new_cluster(Params { without, reducers: 1, ..params() });
         cluster.command(n(1), Command::Count);
         cluster.settle();

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _, Outcome, Reply as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::quorum::*;
 
 /// Five servers and two clients. The replicas of k1 are n1, n2 and n3.
@@ -56,10 +58,6 @@ const ALL_RULES: DisabledRules = DisabledRules(0);
 /// Dynamo's configuration: sloppy quorums and no write-back.
 const DYNAMO: DisabledRules = DisabledRules(1 << Rule::OwnReplicas as u64 | 1 << Rule::WriteBack as u64);
 
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 impl Cluster {
     fn for_quorum(without: DisabledRules, versions: Versioning) -> Self {
         Self::new(Params { without, versions, ..Params::default() }, &[(5, 0)], 2)
@@ -93,7 +91,7 @@ impl Cluster {
 
 #[test]
 fn stale_replica_is_outvoted_and_repaired() {
-    for (without, read) in [(ALL_RULES, 2), (without_rule(Rule::NewestVersion), 1)] {
+    for (without, read) in [(ALL_RULES, 2), (disable!(Rule::NewestVersion), 1)] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.write(1, 2, &[2, 3]);
@@ -123,7 +121,7 @@ fn timeout_fails_reads_and_leaves_writes_indeterminate() {
 /// Without write-back, one read can see a write in progress and a later read can miss it.
 #[test]
 fn write_back_prevents_read_inversion() {
-    for (without, second) in [(ALL_RULES, 2), (without_rule(Rule::WriteBack), 1)] {
+    for (without, second) in [(ALL_RULES, 2), (disable!(Rule::WriteBack), 1)] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 1, &[1, 2, 3]);
         cluster.command(c(1), Command::Write { key: 1, value: 2 });
@@ -182,7 +180,7 @@ fn vector_clocks_keep_concurrent_writes() {
 #[test]
 fn merkle_tree_finds_the_differing_key() {
     let mut cluster =
-        Cluster::new(Params { without: without_rule(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
+        Cluster::new(Params { without: disable!(Rule::ReadRepair), ..Params::default() }, &[(3, 0)], 1);
     for key in 1..=MAX_KEYS {
         cluster.execute_on(1, Command::Write { key, value: u32::from(key) }, &[1, 2, 3]);
     }
@@ -202,7 +200,7 @@ fn merkle_tree_finds_the_differing_key() {
 
 #[test]
 fn deleted_value_reappears_without_tombstones() {
-    for (without, read) in [(ALL_RULES, vec![]), (without_rule(Rule::Tombstone), vec![7])] {
+    for (without, read) in [(ALL_RULES, vec![]), (disable!(Rule::Tombstone), vec![7])] {
         let mut cluster = Cluster::for_quorum(without, Versioning::Number);
         cluster.write(1, 7, &[1, 2, 3]);
         cluster.execute_on(1, Command::Delete { key: 1 }, &[1, 2]);
@@ -279,7 +277,7 @@ fn overlapping_quorums_prevent_stale_reads() {
         let params = params.clone();
         (0..60).map(move |seed| random_run(params.clone(), seed))
     };
-    for without in [ALL_RULES, without_rule(Rule::WriteBack), without_rule(Rule::AntiEntropy)] {
+    for without in [ALL_RULES, disable!(Rule::WriteBack), disable!(Rule::AntiEntropy)] {
         let params = Params { without, ..Params::default() };
         let mut completed = 0;
         for cluster in runs(&params) {
@@ -291,8 +289,8 @@ fn overlapping_quorums_prevent_stale_reads() {
     let defaults = Params::default();
     let naive = [
         Params { read_quorum: 1, write_quorum: 1, ..defaults.clone() },
-        Params { without: without_rule(Rule::NewestVersion), ..defaults.clone() },
-        Params { without: without_rule(Rule::StableStorage), ..defaults.clone() },
+        Params { without: disable!(Rule::NewestVersion), ..defaults.clone() },
+        Params { without: disable!(Rule::StableStorage), ..defaults.clone() },
         Params { without: DYNAMO, ..defaults },
     ];
     for params in naive {

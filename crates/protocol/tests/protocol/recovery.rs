@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::recovery::*;
 
 /// A cluster of three branches and two clients.
@@ -21,10 +23,6 @@ impl TestOracle<RecoveryNode> for CompletedOrders {
 }
 
 const NONE_DISABLED: DisabledRules = DisabledRules(0);
-
-const fn disable(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
 
 const fn transfer(from: u16, to: u16, amount: u32) -> Order {
     Order::Transfer { from: NodeId::server(from), to: NodeId::server(to), amount }
@@ -104,8 +102,8 @@ fn slow_checkpoints_do_not_accumulate() {
 fn orphan_message_forces_receiver_to_roll_back() {
     for (without, balances) in [
         (NONE_DISABLED, [100, 100, 100]),
-        (disable(Rule::UndoOrphans), [100, 120, 100]),
-        (disable(Rule::Together), [100, 100, 100]),
+        (disable!(Rule::UndoOrphans), [100, 120, 100]),
+        (disable!(Rule::Together), [100, 100, 100]),
     ] {
         let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, without);
         cluster.command(c(1), transfer(1, 2, 20));
@@ -125,7 +123,7 @@ fn orphan_message_forces_receiver_to_roll_back() {
 /// consistent.
 #[test]
 fn independent_checkpoints_cause_domino_effect() {
-    let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, disable(Rule::Together));
+    let mut cluster = Cluster::with_method(CheckpointMethod::TwoPhase, disable!(Rule::Together));
     for (from, to) in [(2, 1), (1, 2), (2, 1), (1, 2)] {
         cluster.command(c(from), transfer(from, to, 10));
         cluster.settle();
@@ -141,7 +139,7 @@ fn independent_checkpoints_cause_domino_effect() {
 
 #[test]
 fn snapshot_records_in_flight_transfers() {
-    for (without, moving) in [(NONE_DISABLED, 20), (disable(Rule::ChannelState), 0)] {
+    for (without, moving) in [(NONE_DISABLED, 20), (disable!(Rule::ChannelState), 0)] {
         let mut cluster = Cluster::with_method(CheckpointMethod::Markers, without);
         cluster.command(c(1), transfer(2, 3, 20));
         cluster.deliver_matching(|envelope| matches!(envelope.body, Message::Order { .. }));
@@ -161,7 +159,7 @@ fn snapshot_records_in_flight_transfers() {
 
 #[test]
 fn transfer_overtaking_marker_waits_for_retransmission() {
-    for (without, arrives) in [(NONE_DISABLED, false), (disable(Rule::MarkerFirst), true)] {
+    for (without, arrives) in [(NONE_DISABLED, false), (disable!(Rule::MarkerFirst), true)] {
         let mut cluster = Cluster::with_method(CheckpointMethod::Markers, without);
         cluster.fire(n(1), Timer::Checkpoint);
         cluster.command(c(1), transfer(1, 2, 20));
@@ -178,7 +176,8 @@ fn transfer_overtaking_marker_waits_for_retransmission() {
 
 #[test]
 fn log_replay_recovers_without_rollback() {
-    for (without, balances) in [(NONE_DISABLED, [80, 120, 100]), (disable(Rule::LogFirst), [100, 120, 100])] {
+    for (without, balances) in [(NONE_DISABLED, [80, 120, 100]), (disable!(Rule::LogFirst), [100, 120, 100])]
+    {
         let mut cluster = Cluster::with_method(CheckpointMethod::Log, without);
         cluster.settle();
         cluster.disk_us = 1;
@@ -287,7 +286,7 @@ fn money_is_conserved_under_random_faults() {
         (CheckpointMethod::TwoPhase, Rule::OutputCommit),
         (CheckpointMethod::Log, Rule::LogFirst),
     ] {
-        assert!(runs(method, disable(rule)).any(|cluster| !is_money_conserved(&cluster)), "{rule:?}");
+        assert!(runs(method, disable!(rule)).any(|cluster| !is_money_conserved(&cluster)), "{rule:?}");
     }
 }
 

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::{DisabledRules, NodeId, Note as _};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, TestRng, c, for_each_disabled_rule, n};
+use crate::test_cluster::{
+    self, ChaosStep, Network, TestOracle, TestRng, c, disable, for_each_disabled_rule, n,
+};
 use faultscope_protocol::replication::*;
 
 /// Data servers n1 to n3, the manager n4 and one client.
@@ -44,10 +46,6 @@ impl TestOracle<Replication> for SafetyOracle {
 
 fn new_cluster(params: Params) -> Cluster {
     Cluster::new(params, &[(3, SERVER), (1, MANAGER)], 1)
-}
-
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
 }
 
 fn c1_write(serial: u32) -> Write {
@@ -132,7 +130,7 @@ fn old_primary_rewinds_divergent_records() {
 /// Models MySQL's semi-synchronous timeout (10 s by default), after which the standbys catch up.
 #[test]
 fn semi_sync_primary_degrades_silently() {
-    let params = Params { without: without_rule(Rule::KeepWaiting), ..Params::default() };
+    let params = Params { without: disable!(Rule::KeepWaiting), ..Params::default() };
     let mut cluster = new_cluster(params);
     cluster.settle();
     let op = cluster.command(c(1), Command::Write);
@@ -159,7 +157,7 @@ fn cancelled_write_stays_on_primary() {
 
 #[test]
 fn lost_snapshot_stops_replication_unless_retried() {
-    for (without, gives_up) in [(without_rule(Rule::PullAgain), true), (DisabledRules(0), false)] {
+    for (without, gives_up) in [(disable!(Rule::PullAgain), true), (DisabledRules(0), false)] {
         let mut cluster =
             new_cluster(Params { without, wait_for: 0, mode: ReplicationMode::Pull, ..Params::default() });
         cluster.command(c(1), Command::Write);
@@ -233,11 +231,11 @@ fn acked_writes_survive_only_with_overlapping_quorums() {
         runs(with(1, 2)).map(|cluster| (cluster.oracle.acknowledged.len(), cluster.oracle.leaders.len()));
     let (written, epochs) = activity.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
     assert!(written > 1_000 && epochs > 400, "{written} writes, {epochs} epochs");
-    for naive in [with(0, 2), with(1, 1), Params { without: without_rule(Rule::Fence), ..with(0, 2) }] {
+    for naive in [with(0, 2), with(1, 1), Params { without: disable!(Rule::Fence), ..with(0, 2) }] {
         assert!(runs(naive.clone()).any(|cluster| is_violated(&cluster)), "{naive:?}");
     }
     for rule in [Rule::FlushFirst, Rule::Newest] {
-        let naive = Params { without: without_rule(rule), ..with(1, 2) };
+        let naive = Params { without: disable!(rule), ..with(1, 2) };
         assert!(runs(naive).any(|cluster| is_violated(&cluster)), "{rule:?}");
     }
 }

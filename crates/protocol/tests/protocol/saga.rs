@@ -1,8 +1,8 @@
 //! Tests that orders complete or roll back and that money is conserved.
 
-use faultscope_core::{DisabledRules, NodeId, Note as _};
+use faultscope_core::{NodeId, Note as _};
 
-use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, c, n};
+use crate::test_cluster::{ChaosStep, Network, TestCluster, TestRng, c, disable, n};
 use faultscope_protocol::saga::*;
 
 const BOOK: Order = Order { client: NodeId::client(1), number: 1, is_return: false };
@@ -17,7 +17,7 @@ fn with_style(style: CoordinationStyle) -> Params {
 }
 
 fn without(style: CoordinationStyle, rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..with_style(style) }
+    Params { without: disable!(rule), ..with_style(style) }
 }
 
 impl TestCluster<Saga> {
@@ -28,10 +28,6 @@ impl TestCluster<Saga> {
 
     fn balances(&self) -> Vec<i32> {
         (2..self.params.sellers + 3).map(|number| self.service(number).balance).collect()
-    }
-
-    fn note_names(&self) -> Vec<&'static str> {
-        self.notes.iter().map(|(_, note)| note.name()).collect()
     }
 }
 

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultscope_core::{DisabledRules, NodeId};
+use faultscope_core::NodeId;
 
-use crate::test_cluster::{TestCluster, TestOracle, n};
+use crate::test_cluster::{TestCluster, TestOracle, disable, n};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Command, Commit, Decision, Message, Note, PARTICIPANT, Params, Reply, Rule,
     Stable, TransactionId, TransferPart, Variant,
@@ -66,7 +66,7 @@ pub(super) const TEST_PARAMS: Params = Params {
 
 /// Returns 2PC parameters with `rule` disabled.
 pub(super) fn without(rule: Rule) -> Params {
-    Params { without: DisabledRules(1 << rule as u64), ..TEST_PARAMS }
+    Params { without: disable!(rule), ..TEST_PARAMS }
 }
 
 impl TestOracle<Commit> for CommitOracle {

@@ -33,10 +33,6 @@ impl Cluster {
             .filter(|member| *member != peer && self.peer_status(*member, peer) != PeerStatus::Trusted)
             .collect()
     }
-
-    fn count_notes(&self, name: &str) -> usize {
-        self.notes.iter().filter(|(_, note)| note.name() == name).count()
-    }
 }
 
 #[test]

@@ -5,7 +5,7 @@ mod work_queue;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, n};
+use crate::test_cluster::{self, ChaosStep, Network, TestOracle, c, disable, n};
 use faultscope_core::{DisabledRules, NodeId};
 use faultscope_protocol::queue::*;
 
@@ -64,10 +64,6 @@ impl Cluster {
     }
 }
 
-const fn without_rule(rule: Rule) -> DisabledRules {
-    DisabledRules(1 << rule as u64)
-}
-
 #[test]
 fn record_is_acked_once_whole_isr_has_it() {
     let mut cluster = Cluster::for_queue(Params::default(), 0);
@@ -103,7 +99,7 @@ fn writes_are_rejected_below_min_isr() {
 /// KIP-966: the last in-sync replica loses its log tail in a crash.
 #[test]
 fn truncated_replica_leads_only_without_elr() {
-    for (without, is_lost) in [(DisabledRules(0), false), (without_rule(Rule::EligibleLeader), true)] {
+    for (without, is_lost) in [(DisabledRules(0), false), (disable!(Rule::EligibleLeader), true)] {
         let mut cluster = Cluster::for_queue(Params { without, ..Params::default() }, 0);
         // Writes are instant here; the loss of the page cache is simulated below by truncating the log.
         cluster.disk_us = 0;
@@ -151,7 +147,7 @@ fn idempotence_deduplicates_retries() {
 /// KIP-890: without an epoch bump, a record that arrives after the abort opens a transaction that never ends.
 #[test]
 fn late_record_does_not_open_a_transaction() {
-    for (without, hangs) in [(DisabledRules(0), false), (without_rule(Rule::EpochPerTransaction), true)] {
+    for (without, hangs) in [(DisabledRules(0), false), (disable!(Rule::EpochPerTransaction), true)] {
         let params = Params { transactions: true, read_committed: true, without, ..Params::default() };
         let mut cluster = Cluster::for_queue(params, 0);
         let op = cluster.command(c(1), SEND);
@@ -171,7 +167,7 @@ fn late_record_does_not_open_a_transaction() {
 /// The coordinator and the producer crash when only one of two topics has its marker.
 #[test]
 fn transaction_stays_atomic_across_coordinator_crash() {
-    for (without, is_split) in [(DisabledRules(0), false), (without_rule(Rule::AtomicCommit), true)] {
+    for (without, is_split) in [(DisabledRules(0), false), (disable!(Rule::AtomicCommit), true)] {
         let params = Params { topics: 2, partitions: 2, transactions: true, without, ..Params::default() };
         let mut cluster = Cluster::for_queue(params, 0);
         cluster.command(c(1), Command::Send { value: 10, count: 2 });
@@ -252,7 +248,7 @@ fn random_runs_lose_no_acknowledged_record() {
     let mut acked = 0;
     for seed in 0..60 {
         let transactions = seed % 3 == 0;
-        let without = if seed % 2 == 0 { DisabledRules(0) } else { without_rule(Rule::EligibleLeader) };
+        let without = if seed % 2 == 0 { DisabledRules(0) } else { disable!(Rule::EligibleLeader) };
         let params = Params {
             partitions: 2,
             flushes: true,
