@@ -191,7 +191,7 @@ fn SettingField(props: &SettingFieldProps) -> Html {
         let result = reopen::with_setting(&panel.handle.read(), key, &value).map(|_| ());
         match result {
             Ok(()) => {
-                panel.on_intent.emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value))))
+                panel.on_intent.emit(Intent::Compare(Some(ComparisonSpec::Setting(key.to_owned(), value))));
             }
             Err(error) => error_text.set(Some(error.message(panel.lang))),
         }

@@ -174,7 +174,7 @@ fn runs_to_each_rule_that_fires_and_back() {
         session.play_ahead(u64::MAX, 4_000);
         let mut first_steps = BTreeMap::new();
         session.run().replay(1, session.len(), |_, step| {
-            for rule in step.notes.iter().flat_map(|note| note.rules()) {
+            for rule in step.notes.iter().flat_map(faultscope_sim::Payload::rules) {
                 first_steps.entry(*rule).or_insert(step.number);
             }
         });

@@ -219,7 +219,7 @@ fn hurried_step_is_rejected() {
 fn still_step_is_rejected() {
     let text =
         "run commit:2pc;r1;s1;transfers=0\nstep\n  until time >= 1s\n  pace slow\n  text: Nothing happens.\n";
-    let faults = lesson_faults(faultscope_labs::lab("commit").unwrap(), text);
+    let faults = lesson_faults(faultscope_labs::lab("commit").expect("2PC should be a lab"), text);
     assert!(faults.iter().any(|fault| fault.contains("stands still")), "{faults:?}");
 }
 
