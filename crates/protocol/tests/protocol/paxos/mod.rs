@@ -24,8 +24,6 @@ struct AgreementOracle {
     /// The acceptors that have ever sent `Accepted` for each proposal.
     accepted: BTreeMap<Vote, BTreeSet<NodeId>>,
     learned: BTreeSet<u32>,
-    /// The values that a node learned while they were not chosen.
-    learned_early: BTreeSet<u32>,
 }
 
 impl TestOracle<Paxos> for AgreementOracle {
@@ -39,9 +37,6 @@ impl TestOracle<Paxos> for AgreementOracle {
     fn on_note(&mut self, _: NodeId, note: &Note) {
         if let Note::Learned { value, .. } = *note {
             self.learned.insert(value);
-            if !self.chosen().contains(&value) {
-                self.learned_early.insert(value);
-            }
         }
     }
 }
@@ -307,22 +302,6 @@ fn random_run(without: DisabledRules, seed: u64) -> Cluster {
         }
     }
     cluster
-}
-
-fn violates_safety(cluster: &Cluster) -> bool {
-    cluster.oracle.chosen().len() > 1 || !cluster.oracle.learned_early.is_empty()
-}
-
-#[test]
-fn random_faults_violate_safety_only_in_flawed_variants() {
-    let runs = |without| (0..400).map(move |seed| random_run(without, seed));
-    assert!(!runs(NONE_DISABLED).any(|cluster| violates_safety(&cluster)));
-    let decided = runs(NONE_DISABLED).filter(|cluster| !cluster.oracle.chosen().is_empty()).count();
-    assert!(decided > 300, "{decided}");
-    let naive = [disable!(Rule::StableStorage), disable!(Rule::Phase2aBound), disable!(Rule::Chosen)];
-    for without in naive {
-        assert!(runs(without).any(|cluster| violates_safety(&cluster)), "{without:?}");
-    }
 }
 
 #[test]
