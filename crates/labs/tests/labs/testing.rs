@@ -188,17 +188,6 @@ pub(crate) fn violated_properties(spec: &str, seconds: u64) -> Vec<&'static str>
     violated_in(&play(spec, seconds * 1_000_000))
 }
 
-/// Asserts for each `(run spec, flawed variant, property)` that the run violates the property within `seconds`,
-/// and violates nothing with the `correct` variant instead.
-pub(crate) fn assert_only_flawed_variants_fail(correct: &str, seconds: u64, runs: &[(&str, &str, &str)]) {
-    for (spec, flawed, property) in runs {
-        let violated = violated_properties(spec, seconds);
-        assert!(violated.contains(property), "{spec} violates {violated:?}, not {property}");
-        let fixed = spec.replace(flawed, correct);
-        assert_eq!(violated_properties(&fixed, seconds), [""; 0], "{fixed}");
-    }
-}
-
 /// Opens a run spec and plays it until `at_us`.
 pub(crate) fn session_at(spec: &str, at_us: u64) -> Session {
     let mut session = open(spec);

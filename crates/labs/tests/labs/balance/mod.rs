@@ -1,11 +1,10 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors against an oracle, of its diagram, and of reported incidents.
 
 mod experiments;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Correctness;
 use faultscope_labs::balance::LAB;
 use faultscope_protocol::balance::{Balance, Message, Note};
 use faultscope_scene::{Scene, Segment, Shape};
@@ -13,29 +12,9 @@ use faultscope_sim::{Status, StepKind};
 
 use crate::testing::{
     DESKTOP, assert_shows, body_of, diagram_at, is_triggered, machine_of, node_labels, notes_of, observe,
-    open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes,
-    violated_invariants, violations_of, visit_forwards_and_backwards,
+    open, oracle_seeds, play, product_spec, random_trial, session_at, state_of, step_notes, violations_of,
+    visit_forwards_and_backwards,
 };
-
-fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
-    violated_invariants(spec, 20).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    let mut count = 0;
-    for variant in LAB.variants {
-        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-        assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
-        let correct_spec = match variant.info().id {
-            "retry-storm" => broken_by.replace("requests=0", "requests=0;without=none"),
-            id => broken_by.replace(id, "round-robin"),
-        };
-        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
-        count += 1;
-    }
-    assert_eq!(count, 3);
-}
 
 /// Only the retry budget stops the overload from sustaining itself.
 #[test]

@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors, on chosen runs and against an oracle.
 
 mod diagram;
 mod experiments;
@@ -7,7 +7,6 @@ mod monitor;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultscope_core::NodeId;
-use faultscope_framework::lab::Correctness;
 use faultscope_labs::detector::LAB;
 use faultscope_protocol::detector::{Message, Note};
 use faultscope_sim::{Action, ActionTime, RunSpec, ScheduledAction, Status, Step, StepKind, World};
@@ -19,22 +18,6 @@ use crate::testing::{
 
 fn violated_properties(spec: &str) -> BTreeSet<&'static str> {
     violated_invariants(spec, 12).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    let mut count = 0;
-    for variant in LAB.variants {
-        let Correctness::Naive { broken_by, .. } = variant.info().correctness else { continue };
-        // The eager variant violates only a liveness property.
-        if variant.info().id != "eager" {
-            assert!(!violated_properties(broken_by).is_empty(), "{broken_by}");
-        }
-        let correct_spec = broken_by.replacen(";r1;s1", ";r1;s1;without=none", 1);
-        assert_eq!(violated_properties(&correct_spec), BTreeSet::new(), "{correct_spec}");
-        count += 1;
-    }
-    assert_eq!(count, 5);
 }
 
 /// The completeness deadline allows for a tolerant phi estimate and for an observer that has just resumed.

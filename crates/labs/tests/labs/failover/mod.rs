@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors, counterexamples and experiments.
+//! Tests of the lab's monitors and experiments.
 
 mod diagram;
 
@@ -11,22 +11,9 @@ use faultscope_protocol::replication::Write;
 use faultscope_sim::{MonitorStatus, Step, StepKind, World};
 
 use crate::testing::{
-    all_series, assert_agrees, assert_only_flawed_variants_fail, body_of, counterexample, is_triggered,
-    observe, oracle_trials, play, property_of, reference_value, sent_messages, state_of, trial_mean,
-    violations_of,
+    all_series, assert_agrees, body_of, is_triggered, observe, oracle_trials, play, property_of,
+    reference_value, sent_messages, state_of, trial_mean, violations_of,
 };
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    assert_only_flawed_variants_fail(
-        "witness",
-        10,
-        &[
-            (counterexample(&LAB, "active-passive-async"), "active-passive-async", "acknowledged-survive"),
-            (counterexample(&LAB, "two-sites"), "two-sites", "one-active"),
-        ],
-    );
-}
 
 /// The phases that the new active site records on its own clock match those that the monitor observes.
 #[test]

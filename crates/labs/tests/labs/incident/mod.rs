@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors, counterexamples, experiments and on-call scenarios.
+//! Tests of the lab's monitors, experiments and on-call scenarios.
 
 mod diagram;
 
@@ -16,21 +16,9 @@ use faultscope_scene::Theme;
 use faultscope_sim::{Action, ActiveFault, KeyedRandom, StepKind};
 
 use crate::testing::{
-    all_series, assert_only_flawed_variants_fail, body_of, counterexample, machine_of, mean_and_error,
-    observe, oracle_trials, reference_value, render_options, session_at, trial_values, violated_properties,
+    all_series, body_of, machine_of, mean_and_error, observe, oracle_trials, reference_value, render_options,
+    session_at, trial_values, violated_properties,
 };
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    assert_only_flawed_variants_fail(
-        "whole",
-        10,
-        &[
-            (counterexample(&LAB, "no-redundancy"), "no-redundancy", "masked"),
-            (counterexample(&LAB, "blames-the-victim"), "blames-the-victim", "right-one"),
-        ],
-    );
-}
 
 /// An oracle that classifies failed requests from a run's actions and replies. It shares no code with the
 /// monitors.

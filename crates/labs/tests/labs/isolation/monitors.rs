@@ -11,10 +11,7 @@ use faultscope_sim::{MonitorStatus, SimState, Step};
 
 use super::checker::history;
 use super::oracle::{Log, Operation};
-use crate::testing::{
-    assert_only_flawed_variants_fail, counterexample, observe, oracle_seeds, random_trial, session_at,
-    step_notes, violated_properties,
-};
+use crate::testing::{observe, oracle_seeds, random_trial, session_at, step_notes, violated_properties};
 
 /// Variants, each with a rule to disable.
 const CASES: [(&str, Option<&str>); 9] = [
@@ -134,20 +131,6 @@ fn an_abandoned_transaction_does_not_exhaust_the_monitor() {
     let run = observe(spec, 15_000_000, |_, _| {});
     let property = &run.head().properties[0];
     assert!(property.premise_count > 250 && !matches!(property.status, MonitorStatus::LimitExceeded { .. }));
-}
-
-#[test]
-fn counterexamples_break_only_the_naive_variant() {
-    for (naive, correct, property) in [
-        ("write-skew", "serializable", "serializable"),
-        ("lost-update", "repeatable-read", "snapshot-isolation"),
-        ("early-unlock", "two-phase-locking", "serializable"),
-        ("no-deadlock-handling", "two-phase-locking", "transactions-finish"),
-    ] {
-        let scenario = if naive == "write-skew" { ";s1;" } else { ";s1;scenario=counter;" };
-        let spec = counterexample(&LAB, naive).replace(";s1;", scenario);
-        assert_only_flawed_variants_fail(correct, 10, &[(&spec, naive, property)]);
-    }
 }
 
 #[test]

@@ -8,8 +8,8 @@ use faultscope_protocol::isolation::percolator::{Ending, Note, Percolator, ROWS,
 use faultscope_sim::{SimState, Step, TypedWorld};
 
 use crate::testing::{
-    assert_only_flawed_variants_fail, assert_shows, counterexample, observe, oracle_seeds, random_trial,
-    session_at, violations_of,
+    assert_shows, counterexample, observe, oracle_seeds, random_trial, session_at, violated_properties,
+    violations_of,
 };
 
 /// The whole history of a run, without garbage collection.
@@ -155,7 +155,8 @@ fn flawed_variants_read_half_of_the_transfer() {
         ("unchecked-commit", "atomic-commit", [3, 2]),
     ] {
         let spec = format!("{};@1000000do.n5.read", counterexample(&LAB, variant));
-        assert_only_flawed_variants_fail("percolator", 2, &[(&spec, variant, property)]);
+        assert!(violated_properties(&spec, 2).contains(&property), "{spec}");
+        assert_eq!(violated_properties(&spec.replace(variant, "percolator"), 2), [""; 0], "{spec}");
         let record = Record::of(&spec, 2_000_000);
         assert_eq!(record.snapshots[&10], balances, "{variant}");
         assert!(!record.is_exact(), "{variant}");

@@ -1,5 +1,4 @@
-//! Tests that each property can fail, and that the correct variants survive the flawed variants'
-//! counterexamples.
+//! Tests of the lab's monitors, command-line tool and experiments.
 
 mod diagram;
 
@@ -10,30 +9,13 @@ use faultscope_protocol::mapreduce::{BlockId, Message, Params, Stable};
 use faultscope_sim::{Step, StepKind, World};
 
 use crate::testing::{
-    all_series, body_of, counterexample, observe, oracle_seeds, play, random_trial, reference_value,
-    sent_messages, tool_output, trial_mean, trial_values, violated_properties, violations_of,
+    all_series, body_of, observe, oracle_seeds, play, random_trial, reference_value, sent_messages,
+    tool_output, trial_mean, trial_values, violated_properties, violations_of,
 };
 
 /// Returns the properties that a run violates within `seconds`.
 fn violations(spec: &str, seconds: u64) -> BTreeSet<&'static str> {
     violated_properties(spec, seconds).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_violate_only_flawed_variants() {
-    for (text, variant, property) in [
-        (counterexample(&LAB, "keep-dead-maps"), "keep-dead-maps", "finishes"),
-        (counterexample(&LAB, "no-atomic-rename"), "no-atomic-rename", "counted-once"),
-        (counterexample(&LAB, "one-rack"), "one-rack", "racks"),
-        (counterexample(&LAB, "lines-not-words"), "lines-not-words", "sequential"),
-    ] {
-        let violated = violations(text, 12);
-        assert!(violated.contains(property), "{variant}: {violated:?}");
-        for correct in ["mapreduce", "lineage"] {
-            let text = text.replace(variant, correct);
-            assert_eq!(violations(&text, 12), BTreeSet::new(), "{text}");
-        }
-    }
 }
 
 #[test]

@@ -69,20 +69,12 @@ fn violations(spec: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn figure_8_run_violates_only_commit_by_counting() {
-    let spec = counterexample(&LAB, "commit-by-counting");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    assert_eq!(violations(&spec.replace("commit-by-counting", "basic")), Vec::<&str>::new());
-}
-
-#[test]
-fn two_leaders_run_violates_only_forget_vote() {
-    let spec = counterexample(&LAB, "forget-vote");
-    assert_eq!(
-        violations(spec),
-        ["election-safety", "one-vote-a-term", "log-matching", "state-machine-safety"]
-    );
-    assert_eq!(violations(&spec.replace("forget-vote", "basic")), Vec::<&str>::new());
+fn counterexamples_violate_exactly_the_claimed_invariants() {
+    for id in ["commit-by-counting", "forget-vote", "no-log-check", "local-read", "eager-membership"] {
+        let claims = LAB.variant(id).expect("the variant should exist").info().claims;
+        let claims = Vec::from_iter(claims.iter().map(|claim| claim.as_str()));
+        assert_eq!(violations(counterexample(&LAB, id)), claims, "{id}");
+    }
 }
 
 /// Two candidates in one term are not a split vote while either can still win.
@@ -140,13 +132,6 @@ fn with_unequal_logs_two_of_four_survivors_are_electable() {
     assert_eq!(winners, [2, 3].into());
 }
 
-#[test]
-fn stale_candidate_run_violates_only_no_log_check() {
-    let spec = counterexample(&LAB, "no-log-check");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    assert_eq!(violations(&spec.replace("no-log-check", "basic")), Vec::<&str>::new());
-}
-
 /// The same network elects a leader once timeouts are randomised.
 #[test]
 fn only_fixed_timeout_fails_to_elect() {
@@ -156,24 +141,6 @@ fn only_fixed_timeout_fails_to_elect() {
         "raft:fixed-timeout;r1;s1;servers=9;election_timeout_us=20000-20000;latency_us=8000-15000"
     ));
     assert!(!never_elects("raft:basic;r1;s1;election_timeout_us=150000-300000;latency_us=10000-10000"));
-}
-
-#[test]
-fn stale_read_run_violates_only_local_read() {
-    let spec = counterexample(&LAB, "local-read");
-    assert_eq!(violations(spec), ["linearizable"]);
-    for correct in ["basic", "read-index", "lease", "prevote"] {
-        assert_eq!(violations(&spec.replace("local-read", correct)), Vec::<&str>::new(), "{correct}");
-    }
-}
-
-#[test]
-fn disjoint_majorities_run_violates_only_eager_membership() {
-    let spec = counterexample(&LAB, "eager-membership");
-    assert_eq!(violations(spec), ["leader-completeness", "state-machine-safety"]);
-    for correct in ["membership", "membership-joint"] {
-        assert_eq!(violations(&spec.replace("eager-membership", correct)), Vec::<&str>::new(), "{correct}");
-    }
 }
 
 /// A run outside the lease variant's assumptions: the leader's clock jumps back, and it serves a stale read.

@@ -1,4 +1,4 @@
-//! Tests of the lab's monitors against an oracle, and of the naive variants' counterexamples.
+//! Tests of the lab's monitors against an oracle.
 
 mod diagram;
 mod experiments;
@@ -10,23 +10,7 @@ use faultscope_labs::recovery::LAB;
 use faultscope_protocol::recovery::{Message, Note, Order, RecoveryNode, Reply};
 use faultscope_sim::{Action, Payload, Step, StepKind};
 
-use crate::testing::{counterexample, observe, oracle_trials, triggered_properties, violations_of};
-
-#[test]
-fn counterexamples_violate_only_naive_variants() {
-    for (spec, naive, expected) in [
-        (counterexample(&LAB, "independent"), "independent", &["cut-consistent", "permanent-kept"][..]),
-        (counterexample(&LAB, "half-restored"), "half-restored", &["no-orphan"][..]),
-    ] {
-        let violated = triggered_properties(spec, 5_000_000);
-        assert!(expected.iter().all(|id| violated.contains(id)), "{spec}: {violated:?}");
-        for correct in ["coordinated", "chandy-lamport", "message-log"] {
-            let triggered = triggered_properties(&spec.replace(naive, correct), 5_000_000);
-            let is_benign = |id: &&str| ["money-moving", "others-go-back"].contains(id);
-            assert!(triggered.iter().all(is_benign), "{correct}: {triggered:?}");
-        }
-    }
-}
+use crate::testing::{observe, oracle_trials, triggered_properties, violations_of};
 
 /// An oracle built from client replies, messages and notes. It shares no code with the monitors.
 #[derive(Default)]

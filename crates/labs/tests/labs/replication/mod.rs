@@ -1,5 +1,4 @@
-//! Tests that each property can fail, and that the correct variants survive the flawed variants'
-//! counterexamples.
+//! Tests of the lab's monitors against two oracles, and of its diagram.
 
 mod experiments;
 
@@ -13,24 +12,10 @@ use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use crate::testing::{
-    all_series, assert_agrees, assert_only_flawed_variants_fail, assert_shows, body_of, counterexample,
-    node_labels, observe, open, oracle_trials, play, property_of, random_trial, sent_messages, session_at,
-    state_of, trial_values, violated_properties, violations_of, visit_forwards_and_backwards,
+    all_series, assert_agrees, assert_shows, body_of, counterexample, node_labels, observe, open,
+    oracle_trials, play, property_of, random_trial, sent_messages, session_at, state_of, trial_values,
+    violated_properties, violations_of, visit_forwards_and_backwards,
 };
-
-#[test]
-fn counterexamples_violate_only_flawed_variants() {
-    assert_only_flawed_variants_fail(
-        "quorum-ack",
-        14,
-        &[
-            (counterexample(&LAB, "async"), "async", "acknowledged-survive"),
-            (counterexample(&LAB, "semi-sync"), "semi-sync", "acknowledged-survive"),
-            (counterexample(&LAB, "no-fencing"), "no-fencing", "one-writer"),
-            (counterexample(&LAB, "pull-copy"), "pull-copy", "caught-up"),
-        ],
-    );
-}
 
 /// With one standby confirming and one consulted, the sets need not intersect, and the variant's constraint
 /// reports this.

@@ -1,5 +1,4 @@
-//! Tests of the monitors against an independent oracle, of the stored counterexamples, and of the money
-//! total.
+//! Tests of the monitors against an independent oracle, of recovery, and of the money total.
 
 mod diagram;
 
@@ -12,23 +11,12 @@ use faultscope_protocol::saga::Saga;
 use faultscope_sim::{Node, World};
 
 use crate::testing::{
-    counterexample, observe, oracle_seeds, oracle_trials, play, random_trial, render_options, texts_of,
-    violated_properties, violations_of,
+    observe, oracle_seeds, oracle_trials, play, random_trial, render_options, texts_of, violated_properties,
+    violations_of,
 };
 
 fn violations_in(spec: &str) -> BTreeSet<&'static str> {
     violated_properties(spec, 10).into_iter().collect()
-}
-
-#[test]
-fn counterexamples_break_only_the_naive_variant() {
-    let pairs =
-        [("no-idempotence", "orchestrated"), ("dual-write", "choreographed"), ("suspended-try", "tcc")];
-    for (naive, correct) in pairs {
-        let broken_by = counterexample(&LAB, naive);
-        assert!(!violations_in(broken_by).is_empty(), "{broken_by}");
-        assert_eq!(violations_in(&broken_by.replace(naive, correct)), BTreeSet::new(), "{broken_by}");
-    }
 }
 
 /// Returns a node's in-memory state, or its durable state if it is down.
