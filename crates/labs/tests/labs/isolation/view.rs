@@ -66,7 +66,8 @@ fn open_question_hides_the_verdict() {
 fn earlier_taps_do_not_disturb_a_typed_schedule() {
     let session = take_over(1_000, &[1, 1, 1]).session;
     let mut spec = session.spec_without_cursor();
-    spec.settings.push(("schedule".to_owned(), "r1(x,y) r2(x,y) w1(x=1) w2(y=2) c1 c2".to_owned()));
+    spec.settings
+        .push(("schedule".to_owned(), text_setting::encode("r1(x,y) r2(x,y) w1(x=1) w2(y=2) c1 c2")));
     assert_shows(&open(&spec.to_string(), session.now_us()), "write skew · not serializable");
 }
 

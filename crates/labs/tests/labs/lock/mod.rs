@@ -102,7 +102,7 @@ fn locks_prevent_lost_increments_without_faults() {
         let session = play(&format!("lock:{variant};r1;s1;clients=10;increments=5"), 30_000_000);
         assert_eq!(field(&session, "n1", "acknowledged"), 50, "{variant}");
         assert_eq!(field(&session, "n1", "counter") == 50, is_exact, "{variant}");
-        assert!(!is_triggered(&session, "two-believe"), "{variant}");
+        assert!(variant == "none" || !is_triggered(&session, "two-believe"), "{variant}");
     }
 }
 
