@@ -9,8 +9,9 @@ use faultscope_controller::view::diagram::geometry::{center_of, target_at};
 use faultscope_controller::view::panels::settings::{RawInput, format_value};
 use faultscope_controller::view::timeline::marks::{self, MarkKind};
 use faultscope_controller::view::timeline::scale::Scale;
+use faultscope_framework::lab::Variant;
 use faultscope_framework::lab::appearance::RenderOptions;
-use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue};
+use faultscope_framework::lab::schema::{Setting, SettingKind, SettingValue, Settings};
 use faultscope_framework::render::diagram::render;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Breakpoint;
@@ -77,6 +78,14 @@ fn check_setting(link: &str, setting: &Setting) {
     assert_eq!(page.session().settings().get(key), Some(expected), "{link}: {key}");
 }
 
+/// Returns the default of a numeric setting, or 2 if that is more.
+fn raised_default(variant: &dyn Variant, key: &str) -> u64 {
+    match Settings::defaults(&variant.settings()).get(key) {
+        Some(SettingValue::Number(number)) => number.max(2),
+        other => panic!("{key} should be a number, not {other:?}"),
+    }
+}
+
 #[test]
 fn every_setting_is_validated_and_stored_in_the_url() {
     for lab in LABS {
@@ -85,7 +94,9 @@ fn every_setting_is_validated_and_stored_in_the_url() {
             let link = format!("{}:{};r1;s7", lab.id, variant.info().id);
             for setting in variant.settings() {
                 if !checked.contains(&setting) {
-                    check_setting(&link, &setting);
+                    // A setting that another one limits needs room to grow.
+                    let room = setting.limit.map(|key| format!(";{key}={}", raised_default(*variant, key)));
+                    check_setting(&format!("{link}{}", room.unwrap_or_default()), &setting);
                     checked.push(setting);
                 }
             }
