@@ -9,8 +9,8 @@ use faultscope_protocol::crdt::{Command, Data, Note, Operation, REPLICAS, Replic
 use faultscope_sim::{MonitorStatus, Run, Step, World};
 
 use crate::testing::{
-    counterexample, observe, oracle_seeds, oracle_trials, step_notes, violated_invariants,
-    violated_properties, violations_of,
+    counterexample, observe, oracle_seeds, oracle_trials, play, property_of, step_notes, violated_in,
+    violated_invariants, violated_properties, violations_of,
 };
 
 const UNTIL_US: u64 = 4_000_000;
@@ -253,7 +253,10 @@ fn edits_started_by_a_command_are_delivered_although_one_is_always_in_flight() {
         let spec = format!(
             "crdt:{variant};r1;s{seed};automatic=off;interval_us=20000-40000;{delay};@1000do.n3.automatic"
         );
-        assert_eq!(violated_properties(&spec, 10), [""; 0], "{spec}");
+        let session = play(&spec, 10_000_000);
+        assert_eq!(violated_in(&session), [""; 0], "{spec}");
+        // Progress alone prevents a violation, even if the obligation never ends.
+        assert!(property_of(&session, "eventual-delivery").held_us > 9_000_000, "{spec}");
     }
 }
 

@@ -6,10 +6,11 @@ use faultscope_framework::lab::i18n::Lang;
 use faultscope_framework::lab::units::format_thousands;
 use faultscope_framework::render::diagram::{MOVEMENT_US, Motion, render};
 use faultscope_framework::run::session::Session;
+use faultscope_labs::ring::LAB;
 use faultscope_protocol::ring::KEY_NAMES;
 use faultscope_scene::{HitTarget, MarkRole, Point, Rect, Scene, Shape, out_of_view};
 
-use crate::testing::{play, render_options, session_at, texts_at};
+use crate::testing::{observe, play, render_options, session_at, texts_at};
 
 /// Twelve named keys on three named servers, which a fourth joins after 200 ms.
 const JOIN: &str = "ring:ring;r1;s1;nodes=3;server_names=hosts;virtual_nodes=1;replication_factor=1;keys=12;\
@@ -234,6 +235,19 @@ fn servers_show_the_key_that_the_user_wrote_whatever_its_value() {
     };
     assert!(shows_value("reads=none;@100000do.c1.put.70.1", "1"));
     assert!(shows_value("@100000do.c1.put.70.1", "1"), "the workload's writes should not replace the user's");
+}
+
+#[test]
+fn replication_messages_show_a_small_value_that_the_user_wrote() {
+    let variant = LAB.variant("ring").expect("the variant should exist");
+    let mut is_shown = false;
+    observe("ring:ring;r1;s1;reads=none;@20000do.c1.put.70.1", 100_000, |state, _| {
+        for message in state.world.messages_in_flight() {
+            let style = variant.message_style(&state.world, message, Lang::En);
+            is_shown |= style.label == "Replicate" && style.payload.is_some_and(|chip| chip.label == "1");
+        }
+    });
+    assert!(is_shown);
 }
 
 #[test]
