@@ -193,8 +193,8 @@ mod tests {
 
     #[test]
     fn embed_has_separate_budget() {
-        assert!(format_embed_budget(8_000, 6_000).contains("within"));
-        assert!(format_embed_budget(8_000, 6_001).contains("OVER"));
+        assert!(format_embed_budget(19_000, 6_000).contains("within"));
+        assert!(format_embed_budget(19_000, 6_001).contains("OVER"));
         let kinds = ["index.html", "fault-scope.js", "posters/a.dark.svg", "faultscope.html"]
             .map(FileKind::from_name);
         assert_eq!(kinds, [FileKind::Site, FileKind::EmbedScript, FileKind::Poster, FileKind::SingleFile]);

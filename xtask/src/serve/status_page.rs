@@ -102,7 +102,7 @@ mod tests {
         let server = Server::start(workspace::root(), Config::default()).unwrap();
         let get = |path: &str| {
             let mut stream = TcpStream::connect(("127.0.0.1", server.port())).unwrap();
-            write!(stream, "GET {path} HTTP/1.1\r\n\r\n").unwrap();
+            write!(stream, "GET {path} HTTP/1.1\r\nConnection: close\r\n\r\n").unwrap();
             let mut response = String::new();
             stream.read_to_string(&mut response).unwrap();
             response
