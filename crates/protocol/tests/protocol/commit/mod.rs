@@ -505,7 +505,7 @@ fn unilateral_abort_violates_atomicity() {
     assert!(world.has_note(n(4), Note::HeuristicDamage { transaction: t(1) }));
     world.check_final_state();
     assert!(
-        world.oracle.violations.iter().any(|violation| violation.starts_with("money")),
+        world.oracle.violations.iter().any(|violation| violation.starts_with("the sum of all balances")),
         "{:?}",
         world.oracle.violations
     );
