@@ -62,8 +62,7 @@ pub(super) fn settle_us(settings: &Settings) -> u64 {
     } else {
         16
     };
-    (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us())
-        .max(MIN_SETTLE_TIME_US)
+    (rounds * settings.read(setting::INTERVAL_US) + 2 * settings.round_trip_us()).max(MIN_SETTLE_TIME_US)
 }
 
 /// The time of the last fault action, in microseconds. Actions that only choose among normal behaviours do

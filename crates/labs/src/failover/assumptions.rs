@@ -26,8 +26,7 @@ impl LabAssumptions for FailoverModel {
         let phases =
             [setting::DETECT_US, setting::DETECT_US, setting::DECIDE_US, setting::START_US, setting::TTL_US];
         let failover_us: u64 = phases.into_iter().map(|phase| settings.read(phase)).sum();
-        (failover_us + settings.read(setting::CLIENT_RETRY_US) * 5)
-            .max(MIN_SETTLE_TIME_US)
+        (failover_us + settings.read(setting::CLIENT_RETRY_US) * 5).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

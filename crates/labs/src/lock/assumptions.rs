@@ -101,10 +101,7 @@ impl LabAssumptions for LockModel {
     /// every client, since a request also waits for its client's earlier ones.
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let turn_us = u64::from(settings.read(setting::CLIENTS)) * settings.read(setting::WORK_US);
-        properties::grant_timeout_us(settings)
-            .saturating_mul(2)
-            .max(4 * turn_us)
-            .max(MIN_SETTLE_TIME_US)
+        properties::grant_timeout_us(settings).saturating_mul(2).max(4 * turn_us).max(MIN_SETTLE_TIME_US)
     }
 
     fn is_needed(&self, constraint: &SettingConstraint, _: &Settings, faults: &[FaultKind]) -> bool {

@@ -44,8 +44,7 @@ impl LabAssumptions for MapReduceModel {
         let lines: usize = params.text.iter().map(|lines| lines.len() + 1).sum();
         let waits_us = params.dead_us + params.pause_us + params.backup_us + params.retry_us;
         let tasks_us = lines as u64 * params.map_us + u64::from(params.reducers) * 3 * params.reduce_us;
-        (waits_us.saturating_mul(4) + tasks_us.saturating_mul(2))
-            .max(MIN_SETTLE_TIME_US)
+        (waits_us.saturating_mul(4) + tasks_us.saturating_mul(2)).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, correctness: Correctness) -> &'static [SettingConstraint] {

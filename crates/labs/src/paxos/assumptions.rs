@@ -50,10 +50,7 @@ impl LabAssumptions for PaxosModel {
     fn settle_time_us(&self, settings: &Settings) -> u64 {
         let waits_us =
             settings.read(setting::CLIENT_RETRY_US).max(settings.read(setting::QUERY_US)).saturating_mul(4);
-        properties::progress_timeout_us(settings)
-            .saturating_mul(2)
-            .max(waits_us)
-            .max(MIN_SETTLE_TIME_US)
+        properties::progress_timeout_us(settings).saturating_mul(2).max(waits_us).max(MIN_SETTLE_TIME_US)
     }
 
     fn setting_constraints(&self, _: Correctness) -> &'static [SettingConstraint] {

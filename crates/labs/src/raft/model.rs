@@ -31,12 +31,7 @@ const fn commands(changes: MembershipMode) -> &'static [CommandSchema] {
 
 /// Generates the workload: two writes per read on average, over three keys, each write with a unique value.
 /// If configured, the first client also issues periodic membership changes.
-fn next_command(
-    params: &Params,
-    client: NodeId,
-    number: u64,
-    env: &mut dyn Environment,
-) -> Command {
+fn next_command(params: &Params, client: NodeId, number: u64, env: &mut dyn Environment) -> Command {
     if client == NodeId::client(1)
         && params.change_every > 0
         && (number + 1).is_multiple_of(params.change_every)

@@ -45,8 +45,7 @@ fn run(args: &[String], read: &mut ReadFile<'_>, out: &mut dyn Write) -> Result<
     let report = simulate_count(&text, faults)
         .ok_or_else(|| ToolError::Input(format!("{path}: the job did not finish within the time limit")))?;
     if arguments.has("--json") {
-        let counts: Map<_, _> =
-            report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
+        let counts: Map<_, _> = report.counts.into_iter().map(|(word, n)| (word, n.into())).collect();
         serde_json::to_writer(
             &mut *out,
             &json!({ "counts": counts, "sequential": report.matches_sequential }),
