@@ -43,6 +43,9 @@ pub(crate) struct GeneratedContent {
 impl GeneratedContent {
     /// Builds and queries the CLI. A lab's pictures are rendered only if a source that affects them has changed.
     pub(crate) fn generate(profile: CliProfile, selection: &LabSelection) -> Result<Self> {
+        // `serve` may start a build before the previous one has finished with the CLI and the cache.
+        static GENERATING: Mutex<()> = Mutex::new(());
+        let _guard = GENERATING.lock().unwrap_or_else(PoisonError::into_inner);
         // Reading these first ensures that a file that is edited during the build counts as changed next time.
         let stamps = SourceStamps::read(&workspace::root())?;
         let cli = Cli::build(profile, selection)?;

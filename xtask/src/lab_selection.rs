@@ -11,7 +11,7 @@ use crate::workspace;
 /// The labs to build. The default is all of them.
 #[derive(clap::Args, Clone, Debug, Default)]
 pub(crate) struct LabSelection {
-    /// Build only these labs, such as ring,raft, without the course and the glossary
+    /// Build only these labs, such as ring,raft, and the playground; leave out the course and the glossary
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = parse_id)]
     labs: Vec<String>,
 }

@@ -6,12 +6,13 @@ mod status_page;
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::process::{Command, Stdio};
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Sender, channel};
+use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use faultscope_devserver::{Config, Server};
-use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
+use notify::{RecommendedWatcher, RecursiveMode, Watcher};
 use status_page::StatusPage;
 
 use crate::console::with_progress;
@@ -50,7 +51,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         None => first_free_port(is_free)?,
     };
     let mode = if options.release { BuildMode::Release } else { BuildMode::Development };
-    let (_watcher, changes) = watch_sources().context("cannot watch the sources")?;
+    let (sender, events) = channel();
+    let _watcher = watch_sources(sender.clone()).context("cannot watch the sources")?;
     let server = Server::start(workspace::development_site(), Config { port, ..Config::default() })
         .with_context(|| format!("cannot listen on port {port}"))?;
     let status = StatusPage::show(&server)?;
@@ -58,68 +60,71 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     if options.open {
         open_in_browser(&server.url());
     }
-    let mut published = None;
-    loop {
-        rebuild(mode, &options.site, &status, &mut published)?;
-        changes.recv().context("the file watcher stopped")?;
-        // Debounce: files are often saved in bursts.
-        while changes.recv_timeout(DEBOUNCE).is_ok() {}
-    }
-}
-
-/// Builds the site once, and shows it or the build's error. `published` is the generated content that the site has.
-fn rebuild(
-    mode: BuildMode,
-    options: &site::Options,
-    status: &StatusPage<'_>,
-    published: &mut Option<GeneratedContent>,
-) -> Result<()> {
     let publish = |app: &CompiledApp, generated: Option<&GeneratedContent>| {
         staging::build_and_replace(&workspace::development_site(), |site| app.write_site(site, generated))
     };
-    // The page does not wait for the generated content, which needs a native build of the labs.
-    let mut content = None;
-    let app = with_progress("building the page", "3 min at first, seconds after a change", || {
-        let total = site::count_packages()?;
-        let (app, pending) = site::build(mode, options, &|built| status.set_progress(built, total));
-        content = Some(pending);
-        app.and_then(|app| publish(&app, published.as_ref()).map(|()| app))
-    });
-    match &app {
-        Ok(_) => status.show_site(),
-        Err(error) => status.show_error(error)?,
-    }
-    let Some(content) = content else { return Ok(()) };
-    let description = "building the course, glossary, search index, posters and playground";
-    let result = with_progress(description, "2 min at first", || {
-        let generated = content.wait();
-        // Without a page, the content is of no use, and its errors would repeat those of the page.
-        let Ok(app) = &app else { return Ok(()) };
-        let generated = Some(generated?);
-        if generated != *published {
-            publish(app, generated.as_ref())?;
-            *published = generated;
-            eprintln!("    reload the page to see them");
+    let total = site::count_packages()?;
+    let mut published = None;
+    for build in 0.. {
+        // Neither the page nor the next build waits for the generated content, which needs a native build of the labs.
+        let app = with_progress("building the page", "3 min at first, seconds after a change", || {
+            // The last unit of progress is running wasm-bindgen.
+            let on_built = |built: usize| status.set_progress(built.min(total), total + 1);
+            let (app, content) = site::build(mode, &options.site, &on_built);
+            let sender = sender.clone();
+            // Sending fails only during shutdown.
+            thread::spawn(move || sender.send(Event::Generated { build, content: content.wait() }).is_ok());
+            app.and_then(|app| publish(&app, published.as_ref()).map(|()| app))
+        });
+        match &app {
+            Ok(_) => status.show_site(),
+            Err(error) => status.show_error(error)?,
         }
-        Ok(())
-    });
-    result.or_else(|error| status.show_error(&error))
+        if app.is_ok() && published.is_none() {
+            eprintln!("==> generating the search index, the pictures and the playground (usually 2 min)");
+        }
+        while let Event::Generated { build: origin, content } = events.recv()? {
+            // Without a page, the content is of no use, and its errors would repeat those of the page.
+            let Some(app) = app.as_ref().ok().filter(|_| origin == build) else { continue };
+            let result = content.and_then(|content| {
+                if published.as_ref() != Some(&content) {
+                    publish(app, Some(&content))?;
+                    published = Some(content);
+                    eprintln!("    the generated content is ready; reload the page to see it");
+                }
+                Ok(())
+            });
+            result.or_else(|error| status.show_error(&error))?;
+        }
+        // Debounce: files are often saved in bursts.
+        while events.recv_timeout(DEBOUNCE).is_ok() {}
+    }
+    Ok(())
 }
 
-/// Watches the sources. The channel receives a message per change until the watcher is dropped.
-fn watch_sources() -> Result<(RecommendedWatcher, Receiver<()>)> {
-    let (sender, changes) = channel();
-    let mut watcher = notify::recommended_watcher(move |event: notify::Result<Event>| {
+/// Something that the server waits for.
+enum Event {
+    SourceChanged,
+    /// The content of the build with this 0-based number is ready.
+    Generated {
+        build: u64,
+        content: Result<GeneratedContent>,
+    },
+}
+
+/// Reports each change to the sources until the watcher is dropped.
+fn watch_sources(sender: Sender<Event>) -> Result<RecommendedWatcher> {
+    let mut watcher = notify::recommended_watcher(move |event: notify::Result<notify::Event>| {
         // Ignore reads, or the build would trigger itself.
         if event.is_ok_and(|event| !event.kind.is_access()) {
             // Sending fails only during shutdown.
-            let _ = sender.send(());
+            let _ = sender.send(Event::SourceChanged);
         }
     })?;
     for source in ["index.html", "locales", "src", "static", "crates", "Cargo.toml"] {
         watcher.watch(&workspace::root().join(source), RecursiveMode::Recursive)?;
     }
-    Ok((watcher, changes))
+    Ok(watcher)
 }
 
 fn open_in_browser(url: &str) {

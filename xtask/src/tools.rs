@@ -1,7 +1,9 @@
 //! Installs a target and builds the helper programs on demand, so that Rust is the only prerequisite.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::Result;
 use faultscope_devserver::find_program;
@@ -24,13 +26,17 @@ fn profile_args() -> impl Iterator<Item = &'static str> {
 }
 
 /// Builds the binary `name` of one of [`PACKAGES`], and returns its path.
-pub(crate) fn build(name: &str) -> Result<PathBuf> {
-    let mut cargo = workspace::cargo();
-    workspace::build_executable(
-        cargo.args(["build", "--quiet", "--bin", name]).args(profile_args()),
-        name,
-        &[],
-    )
+///
+/// Each is built once per process. Cargo would otherwise make the caller wait for a build of the CLI to finish.
+pub(crate) fn build(name: &'static str) -> Result<PathBuf> {
+    static BUILT: Mutex<BTreeMap<&str, PathBuf>> = Mutex::new(BTreeMap::new());
+    let mut built = BUILT.lock().unwrap_or_else(PoisonError::into_inner);
+    if !built.contains_key(name) {
+        let mut cargo = workspace::cargo();
+        cargo.args(["build", "--quiet", "--bin", name]).args(profile_args());
+        built.insert(name, workspace::build_executable(&mut cargo, name, &[])?);
+    }
+    Ok(built[name].clone())
 }
 
 /// Builds an unoptimised CLI and returns its path. On systems that have `nice`, it yields to the build of the page.

@@ -106,7 +106,7 @@ pub(crate) fn build_observed(
     let (mut packages, mut executable) = (BTreeSet::new(), None);
     for line in BufReader::new(stdout).lines() {
         let Ok(artifact) = serde_json::from_str::<Artifact>(&line?) else { continue };
-        packages.insert(artifact.package_id);
+        packages.extend((artifact.target.kind != ["custom-build"]).then_some(artifact.package_id));
         on_built(packages.len());
         executable = artifact.executable.filter(|_| artifact.target.name == name).or(executable);
     }
@@ -127,6 +127,7 @@ struct Artifact {
 #[derive(Deserialize)]
 struct Target {
     name: String,
+    kind: Vec<String>,
 }
 
 /// The error of a failed Cargo build.

@@ -56,9 +56,9 @@ impl<'a> StatusPage<'a> {
         Ok(status)
     }
 
-    /// Reports that `built` of `total` packages are compiled.
+    /// Reports that `built` of `total` steps are done.
     pub(super) fn set_progress(&self, built: usize, total: usize) {
-        if let Err(error) = self.write(&json!({ "built": built.min(total), "total": total })) {
+        if let Err(error) = self.write(&json!({ "built": built, "total": total })) {
             eprintln!("warning: cannot show the build's progress: {error:#}");
         }
     }
