@@ -111,6 +111,9 @@ pub(crate) fn finish_site(
     let embed_page = version_asset_urls(site, embed::write_scripts(site, &page)?)?;
     fs::write(site.join(embed::FILE_NAME), csp::with_policy(&embed_page, deployment))?;
     fs::write(site.join("index.html"), csp::with_policy(&page, deployment))?;
+    if mode == BuildMode::Development {
+        return Ok(());
+    }
     let pages = page + &embed_page;
     offline::write_manifest(site, |name, content| asset_url(&pages, name, content))
 }
@@ -175,7 +178,7 @@ fn version_asset_urls(site: &Path, mut page: String) -> Result<String> {
     for file in workspace::list_files(site)? {
         let name = file.to_string_lossy().replace('\\', "/");
         let path = site.join(&file);
-        if name != offline::FILE_NAME && !name.ends_with(".html") {
+        if name != offline::FILE_NAME && !name.ends_with(".html") && page.contains(&name) {
             let content = fs::read(&path)?;
             page = version_asset_url(&page, &name, &content);
         }
