@@ -6,10 +6,8 @@
 mod app;
 mod components;
 mod lazy;
-mod page_context;
 mod pages;
 mod platform;
-mod prelude;
 mod shortcuts;
 mod site_content;
 mod state;

@@ -2,7 +2,6 @@
 
 pub(crate) mod binary_store;
 pub(crate) mod embed;
-pub(crate) mod events;
 pub(crate) mod files;
 pub(crate) mod focus;
 pub(crate) mod host;
@@ -12,4 +11,3 @@ pub(crate) mod route;
 pub(crate) mod size_observer;
 pub(crate) mod storage;
 pub(crate) mod styles;
-pub(crate) mod test_api;

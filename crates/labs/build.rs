@@ -2,5 +2,4 @@
 
 fn main() {
     faultscope_i18n::codegen::build();
-    faultscope_i18n::lab_selection::configure();
 }

@@ -1,6 +1,9 @@
 //! The exercise panel and the row of moves. The controller's tests cover the feedback of every exercise.
 
-use crate::prelude::*;
+use faultscope_framework::run::lesson::Lesson;
+
+use super::harness::{Page, View, checks};
+use super::lab_page::{text_content, wait_for_lesson_text};
 
 checks![Once(wrong_move_gets_a_verdict_and_another_try)];
 

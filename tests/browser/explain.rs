@@ -2,8 +2,10 @@
 //! diagram. Changing the run clears it.
 
 use faultscope_framework::lab::Correctness;
+use faultscope_labs::LABS;
 
-use crate::prelude::*;
+use super::harness::{Page, View, checks};
+use super::lab_page::{text_content, wait_for_lab, wait_for_step};
 
 checks![
     Once(explanation_links_each_cause_to_its_step),

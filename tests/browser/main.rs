@@ -48,7 +48,6 @@ mod phone;
 mod playback;
 mod playground;
 mod practice;
-mod prelude;
 mod responsive;
 mod screen_reader;
 mod selftest;

@@ -1,16 +1,19 @@
 //! `faultscope explore`: runs a bounded breadth-first search for a shortest counterexample.
 
+use std::io::Write;
+
 use faultscope_framework::analysis::assumptions;
 use faultscope_framework::analysis::explore::{ExploredProperty, Explorer, limit_text};
-use faultscope_framework::lab::i18n::unknown_name_message;
+use faultscope_framework::lab::i18n::{Lang, unknown_name_message};
 use faultscope_framework::render::export::property_kind_name;
+use faultscope_framework::run::session::Session;
 use faultscope_sim::{
     Bounds, DiskModel, IncompleteReason, Progress, PropertyKind, SearchVerdict, StopCondition, Symmetry,
 };
-use serde_json::Map;
+use serde_json::{Map, Value, json};
 
 use crate::arguments::{DisksArg, ExploreArgs, TransitionBudget};
-use crate::prelude::*;
+use crate::error::{CliError, CliOutcome};
 use crate::strings;
 use crate::{progress, run};
 

@@ -4,11 +4,12 @@ mod related;
 
 use std::cmp::Reverse;
 
-use faultscope_framework::lab::{GlossaryEntry, LessonSource};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::lab::{GlossaryEntry, Lab, LessonSource};
 use faultscope_framework::run::lesson::Lesson;
 use faultscope_search::{count_mentions, is_han};
 
-use crate::prelude::*;
+use crate::error::CliError;
 
 /// A built-in lesson with its text.
 pub(crate) struct ParsedLesson {

@@ -1,10 +1,13 @@
 //! `faultscope check LAB --swarm` without a variant: checks every correct variant and combines the reports.
 
-use faultscope_framework::lab::{Correctness, Variant};
+use std::io::Write;
+
+use faultscope_framework::lab::{Correctness, Lab, Variant};
+use serde_json::{Value, json};
 
 use crate::arguments::{CheckArgs, parse_settings};
 use crate::check;
-use crate::prelude::*;
+use crate::error::{CliError, CliOutcome};
 
 /// The keys of a JSON report whose values add up over variants.
 const COUNTS: [&str; 8] = [
@@ -36,7 +39,7 @@ pub(crate) fn execute(args: &CheckArgs, lab: &Lab, out: &mut dyn Write) -> Resul
     let (variants, skipped): (Vec<_>, Vec<_>) = correct.partition(has_given);
     if variants.is_empty() {
         // This reports the unknown setting.
-        return check::execute(args, out);
+        return check::check_variant(args, out);
     }
     let (mut reports, mut not_passed) = (Vec::new(), Vec::new());
     for variant in &variants {

@@ -24,7 +24,6 @@
 //! o'clock).
 
 mod check;
-mod collision;
 mod color_token;
 mod geometry;
 mod hit;

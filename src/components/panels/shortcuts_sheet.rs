@@ -1,8 +1,11 @@
 //! The keyboard shortcut reference.
 
+use faultscope_framework::lab::i18n::LocalizedText;
+use yew::prelude::*;
+
 use super::PanelProps;
 use super::sheet::Sheet;
-use crate::prelude::*;
+use crate::strings;
 
 /// A titled group of shortcuts, each with its keys and description.
 type ShortcutGroup = (LocalizedText, &'static [(&'static [&'static str], LocalizedText)]);

@@ -6,11 +6,13 @@ mod overview;
 use faultscope_assignment::{Answer, Error, Name, Place, Progress, Scorecard, Work};
 use faultscope_practice::Response;
 use gloo::timers::callback::Timeout;
+use yew::prelude::*;
 
 use self::item::OpenItem;
 use super::{AssignmentProps, files, scorm, slice, store, widgets};
 use crate::pages::lab::LabState;
-use crate::prelude::*;
+use crate::platform::{focus, route};
+use crate::strings;
 
 /// A message to [`Student`].
 pub(super) enum Msg {
@@ -128,7 +130,7 @@ impl Student {
         let assignment = &ctx.props().list.assignment;
         let work = match scorm::launch(assignment).and(self.card.as_ref()).map(Scorecard::work) {
             Some(own) => Some(progress.assignments.find(own).ok_or_else(|| {
-                fill!(strings::SCORM_OTHER_STUDENT, ctx.props().page.lang, name = own.name)
+                strings::SCORM_OTHER_STUDENT.fill(ctx.props().page.lang, &[("name", &own.name.to_string())])
             })?),
             None => progress.assignments.works().find(|work| work.assignment == *assignment),
         };

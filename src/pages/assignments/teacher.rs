@@ -1,15 +1,19 @@
 //! The teacher's page of one assignment: its link, and the grades of the hand-ins.
 
 use faultscope_assignment::{Error, Gradebook, Place, Row};
+use faultscope_framework::lab::i18n::Lang;
 use gloo::timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
+use yew::prelude::*;
 
 use super::review::{self, Review};
 use super::scorm::PackageButton;
 use super::widgets::{alert, button, document, link, points, rules, section};
 use super::{AssignmentProps, files, slice, store};
 use crate::components::panels::copy_field::CopyField;
-use crate::prelude::*;
+use crate::platform::route;
+use crate::strings;
 
 /// A message to [`Teacher`].
 pub(super) enum Msg {
@@ -122,7 +126,8 @@ impl Teacher {
         let counts = [book.graded_count(), book.rows.len() + self.unread, book.refused.len()];
         let (has_files, is_running) = (self.has_files(), self.unread > 0 || self.timer.is_some());
         let [graded, total, refused] = counts.map(|count| count.to_string());
-        let status = fill!(strings::GRADING_STATUS, lang, graded, total, refused);
+        let status = strings::GRADING_STATUS
+            .fill(lang, &[("graded", &graded), ("total", &total), ("refused", &refused)]);
         let toggle = if self.is_stopped { strings::STUDENT_CONTINUE } else { strings::GRADING_STOP };
         html! {
             <>
@@ -153,8 +158,8 @@ impl Teacher {
 fn link_view(props: &AssignmentProps) -> Html {
     let (lang, assignment) = (props.page.lang, &props.list.assignment);
     let items = props.list.items.iter().map(|item| {
-        let points =
-            fill!(strings::TEACHER_ITEM, lang, lab = item.lab.title.get(lang), points = item.tasks.len());
+        let points = strings::TEACHER_ITEM
+            .fill(lang, &[("lab", item.lab.title.get(lang)), ("points", &item.tasks.len().to_string())]);
         html! { <li>{ item.title.get(lang) }{ " " }<span class="muted">{ points }</span></li> }
     });
     let url = format!("{}#{assignment}", route::base_url());
@@ -189,7 +194,7 @@ fn refused_view(book: &Gradebook, lang: Lang) -> Html {
 fn table(book: &Gradebook, lang: Lang) -> Html {
     let (list, title) = (&book.list, strings::GRADING_TABLE.get(lang));
     let items = (1_u32..).zip(&list.items).map(|(number, item)| {
-        let heading = fill!(strings::GRADING_ITEM, lang, number);
+        let heading = strings::GRADING_ITEM.fill(lang, &[("number", &number.to_string())]);
         html! { <th scope="col" title={item.title.get(lang).to_owned()}>{ heading }</th> }
     });
     let row = |(index, row): (usize, &Row)| {
@@ -209,7 +214,7 @@ fn table(book: &Gradebook, lang: Lang) -> Html {
                 <table>
                     <thead><tr>
                         <th scope="col">{ strings::GRADING_NAME.get(lang) }</th>
-                        <th scope="col">{ fill!(strings::GRADING_TOTAL, lang, max = list.max_points()) }</th>
+                        <th scope="col">{ strings::GRADING_TOTAL.fill(lang, &[("max", &list.max_points().to_string())]) }</th>
                         { for items }
                         <th scope="col">{ strings::GRADING_NOTES.get(lang) }</th>
                     </tr></thead>

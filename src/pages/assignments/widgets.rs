@@ -1,11 +1,13 @@
 //! Markup that the assignment pages share.
 
 use faultscope_assignment::{Place, Points};
-use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
 
 use crate::components::header_controls::{home_link, language_switch, theme_switch};
-use crate::page_context::PageProps;
-use crate::prelude::*;
+use crate::lazy::PageProps;
+use crate::strings;
 
 /// The id of the element that takes the focus after a navigation.
 pub(super) const HEADING_ID: &str = "assignment-heading";
@@ -15,7 +17,8 @@ pub(super) fn filter_map<A, B: 'static>(
     callback: &Callback<B>,
     map: impl Fn(A) -> Option<B> + 'static,
 ) -> Callback<A> {
-    callback!([callback], move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
+    let callback = callback.clone();
+    Callback::from(move |input| map(input).into_iter().for_each(|value| callback.emit(value)))
 }
 
 fn top_bar(page: &PageProps, start: Html) -> Html {
@@ -134,5 +137,5 @@ pub(super) fn points(points: Option<Points>) -> String {
 
 /// Formats a score out of one point per task.
 pub(super) fn score(earned: Option<Points>, tasks: usize, lang: Lang) -> String {
-    fill!(strings::ASSIGNMENT_SCORE, lang, points = points(earned), max = tasks)
+    strings::ASSIGNMENT_SCORE.fill(lang, &[("points", &points(earned)), ("max", &tasks.to_string())])
 }

@@ -1,8 +1,11 @@
 //! One student's results, in the format of Gradescope's *Autograder Specifications*.
 
 use std::fs;
+use std::io::Write;
 
-use crate::prelude::*;
+use serde_json::{Value, json};
+
+use crate::error::{CliError, CliOutcome};
 
 const FILE_NAME: &str = "results.json";
 

@@ -1,16 +1,18 @@
 //! Grades the hand-ins of an assignment, as the teacher's page does.
 
-use std::io;
+use std::io::{self, Write};
+use std::path::Path;
 
 use faultscope_assignment::{Assignment, Error, Gradebook, MAX_FILE_BYTES, Name, RefusedFile, Row, TaskList};
-use faultscope_framework::lab::i18n::fill;
+use faultscope_framework::lab::i18n::Lang;
 use rayon::iter::{IntoParallelRefMutIterator, ParallelIterator};
+use serde_json::{Value, json};
 
 use super::gradescope::{self, Test};
 use super::submissions::load_submissions;
 use crate::arguments::{GradeArgs, GradeFormat};
-use crate::input::{read_bytes, read_file};
-use crate::prelude::*;
+use crate::error::{CliError, CliOutcome};
+use crate::run::{read_bytes, read_file};
 use crate::{progress, strings};
 
 /// Grades the files in `folder`. `link` is the assignment's link, or a file that contains it.
@@ -81,7 +83,7 @@ fn write_gradescope(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> 
     let row = sole_row(book, args.student.as_deref(), lang);
     let mut remarks = match &row {
         Ok(row) => {
-            let owner = fill!(strings::HAND_IN_OF, lang, name = row.card.work().name);
+            let owner = strings::HAND_IN_OF.fill(lang, &[("name", &row.card.work().name.to_string())]);
             [vec![owner], notes(book, row, lang)].concat()
         }
         Err(reason) => vec![reason.clone()],
@@ -97,7 +99,8 @@ fn sole_row<'a>(book: &'a Gradebook, student: Option<&str>, lang: Lang) -> Resul
     match (&book.rows[..], student) {
         ([], _) => Err(strings::NO_HAND_IN.get(lang).to_owned()),
         ([row], Some(student)) if Name::new(student).as_ref() != Ok(&row.card.work().name) => {
-            Err(fill!(strings::OTHER_STUDENT, lang, name = row.card.work().name, student))
+            Err(strings::OTHER_STUDENT
+                .fill(lang, &[("name", &row.card.work().name.to_string()), ("student", student)]))
         }
         ([row], _) => Ok(row),
         _ => Err(strings::SEVERAL_HAND_INS.get(lang).to_owned()),

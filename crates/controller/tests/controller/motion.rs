@@ -1,8 +1,10 @@
 //! Tests of when the diagram moves, and when it shows the exact frame.
 
+use faultscope_controller::intent::{Intent, LessonIntent};
 use faultscope_framework::render::diagram::SETTLING_US;
+use faultscope_labs::LABS;
 
-use crate::prelude::*;
+use super::driver::{Page, lesson_link, lessons_of, link_at, reduced_motion};
 
 /// Opens a lesson and plays a step to its end.
 fn play_step() -> Page {

@@ -5,9 +5,8 @@
 
 use clojure_reader::edn::{self, Edn};
 
-use super::{Cursor, Entry};
+use super::{Cursor, Entry, ReadError, ReadErrorKind, excerpt};
 use crate::Value;
-use crate::error::{ReadError, ReadErrorKind, excerpt};
 
 /// The deepest nesting accepted, which bounds recursion.
 const MAX_DEPTH: usize = 128;

@@ -4,8 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Cursor, Entry, edn};
-use crate::error::{ReadError, ReadErrorKind, excerpt};
+use super::{Cursor, Entry, ReadError, ReadErrorKind, edn, excerpt};
 use crate::stored::{StoredRun, logged_model};
 use crate::workload::transactions::Model;
 use crate::{Event, Value};

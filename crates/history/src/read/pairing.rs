@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Entry;
-use crate::error::{ReadError, ReadErrorKind, excerpt};
+use super::{Entry, ReadError, ReadErrorKind, excerpt, name};
 use crate::{Call, Event, History, Operation, Outcome, Value};
 
 /// A supported function.
@@ -159,7 +158,7 @@ impl Pairing {
             Value::List(parts) if !parts.is_empty() => &parts[0],
             process => process,
         };
-        let process = process.name().map_or_else(|| process.to_string(), str::to_owned);
+        let process = name(process).map_or_else(|| process.to_string(), str::to_owned);
         let (key, value) = self.key_and_value(entry)?;
         // The invocation of a read may already carry a value.
         let call =

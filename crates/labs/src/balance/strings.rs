@@ -1,8 +1,7 @@
 //! Localised strings generated from `balance.i18n`.
 
 use faultscope_protocol::balance::{
-    self as protocol, Algorithm, BreakerPosition, Command, HealthChecking, Message, Note, Params, Reply,
-    Status,
+    Algorithm, BreakerPosition, Command, HealthChecking, Message, Note, Params, Reply, Status,
 };
 
 include!(concat!(env!("OUT_DIR"), "/balance/balance.rs"));

@@ -1,6 +1,8 @@
 //! The faults that logical clocks tolerate.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::Assumptions;
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_sim::FaultKind;
 
 use super::model::LogicalModel;
 use super::strings;

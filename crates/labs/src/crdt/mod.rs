@@ -11,8 +11,10 @@ mod sessions;
 mod strings;
 mod view;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::{Lab, Variant};
+use faultscope_framework::without;
 use faultscope_protocol::crdt::{DataType, Replica, Rule};
+use faultscope_sim::{PropertyId, TypedNode, TypedStep, TypedWorld};
 
 use self::assumptions::ASSUMPTIONS;
 use self::model::CrdtModel;

@@ -4,8 +4,7 @@ use faultscope_core::NodeId;
 use faultscope_framework::lab::units::format_seconds;
 use faultscope_protocol::detector::monitor::{SpanStatus, Trace};
 use faultscope_protocol::incident::{
-    self as protocol, Command, ConsoleEvent, Message, Note, OperatorAction, Params, Replica, Reply, Service,
-    ServiceVersion,
+    Command, ConsoleEvent, Message, Note, OperatorAction, Params, Replica, Reply, Service, ServiceVersion,
 };
 
 include!(concat!(env!("OUT_DIR"), "/incident/incident.rs"));

@@ -1,6 +1,9 @@
 //! What the variants assume of faults, settings and commands, and how long they take to settle.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::model::LabAssumptions;
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::{Assumptions, Correctness, SettingConstraint};
+use faultscope_sim::FaultKind;
 
 use super::model::ChallengeModel;
 use super::properties::gossip_glomers::is_maelstrom;

@@ -3,7 +3,6 @@
 use faultscope_protocol::recovery::{
     Account, BankBranch, BranchStorage, CheckpointMethod, Event, RecoveryNode,
 };
-use serde::Serialize;
 
 use super::Node;
 
@@ -31,22 +30,13 @@ pub(super) fn has_unsaved_transfer(node: Node<'_>) -> bool {
     branch.account.links.iter().any(|(&peer, link)| link.sent > latest.account.link(peer).sent)
 }
 
-/// A branch's progress in taking a checkpoint.
-#[derive(Serialize)]
-#[serde(rename_all = "lowercase")]
-pub(super) enum Phase {
-    Recording,
-    Tentative,
-    Running,
-}
-
-/// Returns a branch's checkpointing phase.
-pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> Phase {
+/// Returns the name of a branch's checkpointing phase.
+pub(super) fn phase(node: Node<'_>, branch: &BankBranch) -> &'static str {
     let is_two_phase = node.params().is_some_and(|params| params.method == CheckpointMethod::TwoPhase);
     match branch {
-        BankBranch { recording: Some(_), .. } => Phase::Recording,
-        BankBranch { tentative: Some(_), .. } if is_two_phase => Phase::Tentative,
-        _ => Phase::Running,
+        BankBranch { recording: Some(_), .. } => "recording",
+        BankBranch { tentative: Some(_), .. } if is_two_phase => "tentative",
+        _ => "running",
     }
 }
 

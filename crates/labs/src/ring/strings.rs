@@ -2,7 +2,7 @@
 
 use faultscope_protocol::ring::placement::Proxy;
 use faultscope_protocol::ring::{
-    self as protocol, ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name,
+    ChangeKind, Command, Item, Message, Note, Params, RejectReason, Reply, key_name, placement,
 };
 
 use super::query::MemberStatus;

@@ -1,10 +1,18 @@
 //! Plays lessons on a virtual clock, and checks in the painted pictures that their messages can be identified.
 
-use faultscope_framework::render::diagram::{Motion, render};
-use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
-use faultscope_scene::{HitTarget, Scene};
+use std::collections::BTreeMap;
 
-use crate::prelude::*;
+use faultscope_framework::lab::Lab;
+use faultscope_framework::lab::appearance::{RenderOptions, ScreenClass};
+use faultscope_framework::lab::i18n::Lang;
+use faultscope_framework::render::diagram::{Motion, render};
+use faultscope_framework::run::lesson::{Lesson, Player};
+use faultscope_framework::run::pacing::{CursorTransition, MIN_CUE_US};
+use faultscope_framework::run::session::Session;
+use faultscope_scene::{HitTarget, Scene, Shape};
+use faultscope_testing::by_tier;
+
+use crate::harness::{Check, once, per_lab};
 
 pub(crate) const CHECKS: &[Check] =
     &[per_lab!(lessons_label_their_messages), once!(crowd_has_a_label_for_each_type)];
@@ -132,7 +140,7 @@ fn assert_legible(viewings: &[(String, Viewing)]) {
 }
 
 fn lessons_label_their_messages(lab: &'static Lab) {
-    let lessons = lab.lessons.iter();
+    let lessons = lab.lessons.iter().take(by_tier(1, usize::MAX, usize::MAX));
     assert_legible(&lessons.flat_map(|source| view_lesson(lab, source.text)).collect::<Vec<_>>());
 }
 

@@ -2,6 +2,7 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Effects, Input, NodeId, Protocol};
+use serde::Serialize;
 
 use super::message::{BroadcastId, Command, Message, Priority, Reply, Stamp, Timer};
 use super::note::Note;
@@ -12,7 +13,7 @@ use super::queue::HoldBackQueue;
 const BYTES_PER_MESSAGE: usize = 128;
 
 /// A message that is resent until it is acknowledged.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Transmission {
     message: Message,
     /// The recipients that have yet to acknowledge the message.
@@ -22,7 +23,7 @@ pub struct Transmission {
 }
 
 /// The state machine of one process. All of its state is durable.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Process {
     /// The number of messages that this process has broadcast.
     pub sent: u32,

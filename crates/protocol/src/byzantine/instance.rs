@@ -2,12 +2,13 @@
 
 use faultscope_core::NodeId;
 use faultscope_core::collections::{VecMap, VecSet};
+use serde::Serialize;
 
 use super::message::{InstanceId, Order, Report};
 use super::params::{COMMANDER, Params};
 
 /// One general's record of one execution of the algorithm.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Instance {
     /// The id, whose number is 0 until the general hears of an instance.
     pub id: InstanceId,

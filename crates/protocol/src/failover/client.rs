@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -10,7 +11,7 @@ use super::{Failover, NodeEffects, Rule, Stable, WITNESS_ID};
 use crate::replication::Write;
 
 /// A write that awaits acknowledgement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PendingWrite {
     /// The operation id of the command.
     pub op: u64,
@@ -19,7 +20,7 @@ pub struct PendingWrite {
 }
 
 /// A client's cached address of the active site, and its pending writes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The serial of the latest write.
     pub serial: u32,

@@ -2,6 +2,7 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::message::{
     Command, ConsoleEvent, HostFault, Message, Replica, ReplicaPhase, Reply, Service, ServiceVersion, Timer,
@@ -14,7 +15,7 @@ use crate::detector::monitor::SpanStatus;
 const MAX_BACKOFF_FACTOR: u64 = 30;
 
 /// A request in progress at a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PendingRequest {
     /// The caller.
     pub from: NodeId,
@@ -23,7 +24,7 @@ pub struct PendingRequest {
 }
 
 /// The state of a host and of the replica that it runs.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Host {
     /// The number of times the host has booted.
     pub boot_count: u32,
@@ -34,6 +35,7 @@ pub struct Host {
     /// The requests in progress, keyed by number.
     pub open: VecMap<u64, PendingRequest>,
     /// The injected fault that lasts until the host reboots, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<HostFault>,
 }
 

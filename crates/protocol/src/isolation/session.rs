@@ -1,6 +1,7 @@
 //! A client's session, and the programs that it runs.
 
 use faultscope_core::Input;
+use serde::Serialize;
 
 use super::message::{Command, Message, Reply, Timer};
 use super::note::Note;
@@ -17,7 +18,7 @@ const MAX_QUEUED_COMMANDS: usize = 64;
 const TRANSFER_AMOUNT: i32 = 100;
 
 /// A statement that a session has sent.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Step {
     /// The statement.
     pub statement: Statement,
@@ -28,7 +29,7 @@ pub struct Step {
 }
 
 /// A client that runs one transaction at a time, and one statement at a time.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Session {
     /// The current transaction.
     pub txn: TxnId,

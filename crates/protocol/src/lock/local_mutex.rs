@@ -3,13 +3,14 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::message::{LockAttemptId, Message, Reply};
 use super::note::Note;
 use super::{Lock, NodeEffects};
 
 /// The volatile state of a mutex.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct LocalMutex {
     /// The current holder, if any.
     pub holder: Option<LockAttemptId>,

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::data::{BlockId, Lines, Task, as_pair, count_words, partition_for, split_line};
 use super::message::{Message, Reply, Timer};
@@ -11,7 +12,7 @@ use super::note::Note;
 use super::{MASTER_ID, MapReduce, NodeEffects, OutputDestination, Rule, Stable};
 
 /// A map task in progress.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct MapTask {
     /// The input block index.
     pub split: u16,
@@ -24,7 +25,7 @@ pub struct MapTask {
 }
 
 /// A reduce task in progress.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ReduceTask {
     /// The partition index.
     pub part: u16,
@@ -41,7 +42,7 @@ pub struct ReduceTask {
 }
 
 /// The output of a completed reduce task.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ReduceOutput {
     /// The output blocks written.
     pub blocks: Vec<BlockId>,
@@ -50,7 +51,7 @@ pub struct ReduceOutput {
 }
 
 /// A worker's stored blocks, running tasks and task output.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Worker {
     /// The boot count (durable).
     pub incarnation: u32,

@@ -2,6 +2,7 @@
 
 use faultscope_core::collections::VecMap;
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::ballot::{Tally, Vote};
 use super::message::{Message, Timer};
@@ -9,7 +10,7 @@ use super::note::Note;
 use super::{ByInstance, NodeEffects, Paxos, Rule, Stable, reject_command};
 
 /// A learner's state.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Learner {
     /// The chosen value and ballot of each instance (persistent).
     pub learned: ByInstance<Vote>,

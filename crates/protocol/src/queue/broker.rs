@@ -2,11 +2,12 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
+use super::controller::Partition;
 use super::log::{Log, Record, RecordKind};
 use super::message::{Leaders, Message, ProduceResult, Timer};
 use super::note::Note;
-use super::topic::Partition;
 use super::{Acks, NodeEffects, Params, Queue, Reply, Rule, Stable, TopicPartition};
 
 /// The maximum number of records in a fetch response to a follower.
@@ -15,7 +16,7 @@ const MAX_REPLICA_RECORDS: usize = 50;
 pub const MAX_POLL_RECORDS: usize = 10;
 
 /// A leader's view of a follower's progress.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Follower {
     /// The follower's boot count.
     pub incarnation: u32,
@@ -28,7 +29,7 @@ pub struct Follower {
 }
 
 /// A leader's state for one producer, derived from the log.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct ProducerState {
     /// The highest producer epoch seen.
     pub epoch: u32,
@@ -41,7 +42,7 @@ pub struct ProducerState {
 }
 
 /// A replica of a partition.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Replica {
     /// The partition's records.
     pub log: Log,
@@ -68,7 +69,7 @@ pub struct Replica {
 }
 
 /// A broker's partition replicas and its registration with the controller.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Broker {
     /// The boot count.
     pub incarnation: u32,

@@ -6,6 +6,7 @@
 
 use faultscope_core::collections::{VecMap, VecSet};
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::account::{Account, Checkpoint, Event, ProcessedOrder};
 use super::message::{CheckpointReport, Message, Order, Reply, Timer};
@@ -16,7 +17,7 @@ use super::{CheckpointMethod, NodeEffects, RecoveryNode, Rule, Stable};
 const MAX_INDEPENDENT_CHECKPOINTS: usize = 23;
 
 /// A branch's durable state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct BranchStorage {
     /// The incarnation number: the number of rollbacks so far.
     pub incarnation: u32,
@@ -36,7 +37,7 @@ pub struct BranchStorage {
 }
 
 /// A marker snapshot whose incoming channels are still being recorded.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct SnapshotInProgress {
     /// The local state and the channel contents recorded so far.
     pub checkpoint: Checkpoint,
@@ -45,7 +46,7 @@ pub struct SnapshotInProgress {
 }
 
 /// The coordinator's view of a checkpoint in progress.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct CheckpointRound {
     /// The checkpoint number.
     pub number: u32,
@@ -54,7 +55,7 @@ pub struct CheckpointRound {
 }
 
 /// A bank branch: its account, its checkpoints and the progress of the checkpointing protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct BankBranch {
     /// The current application state.
     pub account: Account,

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use faultscope_core::{Input, NodeId};
+use serde::Serialize;
 
 use super::log::Write;
 use super::message::{Command, Message, Reply, Timer};
@@ -10,7 +11,7 @@ use super::note::Note;
 use super::{NodeEffects, Replication, Rule, Stable};
 
 /// A client operation in progress.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Operation {
     /// The operation ID.
     pub op: u64,
@@ -21,7 +22,7 @@ pub struct Operation {
 }
 
 /// A write that a server has acknowledged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct AckedWrite {
     /// The write's ID.
     pub write: Write,
@@ -30,7 +31,7 @@ pub struct AckedWrite {
 }
 
 /// A client's state.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Client {
     /// The number of writes issued (durable).
     pub serial: u32,

@@ -1,6 +1,7 @@
 //! Tests of placement, fault masking, and automatic and manual remediation.
 
-use crate::test_cluster::{self, c, disable, n};
+use crate::test_cluster::{self, c, n};
+use faultscope_core::DisabledRules;
 use faultscope_protocol::incident::*;
 
 type Cluster = test_cluster::TestCluster<IncidentNode>;
@@ -17,7 +18,7 @@ fn cluster_with_console(params: Params) -> Cluster {
 }
 
 fn without(rule: Rule) -> Params {
-    Params { without: disable!(rule), ..Params::default() }
+    Params { without: DisabledRules(1 << rule as u64), ..Params::default() }
 }
 
 fn host(cluster: &Cluster, number: u16) -> &Host {

@@ -6,13 +6,29 @@ use faultscope_core::{Effects, Input, Message, NodeId, Protocol, Timer, Uninhabi
 use faultscope_sim::{DiskConfig, Latency, NetworkConfig, NodeSpec, SimConfig, TypedFactory};
 use serde::Serialize;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Message)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Heartbeat;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
+impl Message for Heartbeat {
+    fn name(&self) -> &'static str {
+        "Heartbeat"
+    }
+
+    fn is_reply(&self) -> bool {
+        false
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Tick;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+impl Timer for Tick {
+    fn name(&self) -> &'static str {
+        "tick"
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Server {
     pub received: u64,
 }
@@ -65,6 +81,6 @@ pub fn config() -> SimConfig {
         has_durable_notes: false,
         manual: false,
         properties: Vec::new(),
-        symmetry: None,
+        symmetry: Vec::new(),
     }
 }

@@ -2,7 +2,10 @@
 
 use std::ops::Range;
 
-use faultscope_practice::prelude::*;
+use faultscope_practice::figure::{Item, Part, Table, Tint};
+use faultscope_practice::{
+    Answer, Choice, Figure, Generator, Question, Rejection, Skill, Text, require, text,
+};
 
 use super::{CONSUMER, LEADER, boot, log_end, poll, produce, strings};
 

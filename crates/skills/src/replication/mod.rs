@@ -4,7 +4,8 @@ mod commit_latency;
 mod lost_writes;
 mod strings;
 
-use faultscope_practice::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_practice::{Generator, Rejection, Skill, Text, text};
 use faultscope_protocol::replication::Replication;
 
 type Simulation = faultscope_practice::Simulation<Replication>;

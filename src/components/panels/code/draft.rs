@@ -1,10 +1,11 @@
 //! The user's own program for a task, kept in local storage. Only the user's edits change it, never a link.
 
+use std::cell::Cell;
+
 use faultscope_framework::lab::{code_setting, text_setting};
-use faultscope_sim::hash_text;
+use faultscope_sim::stable_hash;
 
 use crate::platform::storage;
-use crate::prelude::*;
 
 /// The storage key for the hashes of the programs that the user has run, oldest first.
 const OWN_RUNS_KEY: &str = "faultscope.code-runs";
@@ -61,7 +62,7 @@ impl Draft {
 }
 
 fn hash(value: &str) -> String {
-    format!("{:x}", hash_text(value))
+    format!("{:x}", stable_hash(&value))
 }
 
 /// Records that the user has run the program with this setting value.

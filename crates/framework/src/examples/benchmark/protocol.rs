@@ -40,8 +40,7 @@ pub(super) struct Datagram {
     sum: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Timer)]
-#[timer(name = "beat")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub(super) struct SendTimer;
 
 impl Message for Datagram {
@@ -50,6 +49,12 @@ impl Message for Datagram {
     }
     fn is_reply(&self) -> bool {
         false
+    }
+}
+
+impl Timer for SendTimer {
+    fn name(&self) -> &'static str {
+        "beat"
     }
 }
 

@@ -1,7 +1,10 @@
 //! The servers, each with its queue and workers.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::diagram::{Diagram, NodeShape, NodeStyle, Tint, WidgetPainter, font};
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::balance::{Backend, Balance, Job};
+use faultscope_scene::{ColorToken, Icon, Point, Rect, Style};
 use faultscope_sim::Status as NodeStatus;
 
 use super::history::BalanceHistory;
@@ -42,7 +45,7 @@ pub(super) fn draw_server(
         let jobs = server.working.iter().chain(&server.queue);
         let abandoned = jobs.filter(|job| query::is_abandoned(world, job)).count();
         if abandoned > 0 {
-            style.status = fill!(strings::ABANDONED, lang, count = abandoned);
+            style.status = strings::ABANDONED.fill(lang, &[("count", &abandoned.to_string())]);
             style.status_tint = Tint::Danger;
         }
     }
@@ -52,7 +55,7 @@ pub(super) fn draw_server(
         .then(|| (style.status.clone(), style.status_tint.text()));
     let percent = history.share_percent(node.id, diagram.now_us()).map(|percent| percent.to_string());
     let share = percent.as_ref().map_or_else(String::new, |percent| format!("{percent}%"));
-    let full_share = percent.as_ref().map(|percent| fill!(strings::SHARE, lang, percent));
+    let full_share = percent.as_ref().map(|percent| strings::SHARE.fill(lang, &[("percent", percent)]));
     // The balancer's table refers to servers by id, so omit the role to make room for the request share.
     if is_low || rect.width < 130.0 {
         style.name.clear();
@@ -140,12 +143,12 @@ pub(super) fn draw_server(
     let queue = draw_caption(
         &mut widgets,
         queue,
-        &[&fill!(strings::WAITING, lang, count = waiting), &waiting],
+        &[&strings::WAITING.fill(lang, &[("count", &waiting)]), &waiting],
         color,
     );
     let captions = [
-        fill!(strings::BUSY_OF, lang, count = busy, all = params.workers),
-        fill!(strings::BUSY, lang, count = busy),
+        strings::BUSY_OF.fill(lang, &[("count", &busy), ("all", &params.workers.to_string())]),
+        strings::BUSY.fill(lang, &[("count", &busy)]),
         format!("{busy}/{}", params.workers),
     ];
     let pool = match warning.filter(|_| is_stacked) {
@@ -183,7 +186,7 @@ fn draw_lost_requests(
     mut rect: Rect,
     lang: Lang,
 ) {
-    let text = fill!(strings::STILL_IN_ROTATION, lang, share);
+    let text = strings::STILL_IN_ROTATION.fill(lang, &[("share", share)]);
     let used = widgets.paragraph(rect, &text, font::BODY.bold(), ColorToken::Danger);
     rect.take_top(used);
     let row = rect.take_top(22.0);
@@ -198,7 +201,7 @@ fn draw_lost_requests(
             stroke,
         );
     }
-    let caption = fill!(strings::WILL_TIME_OUT, lang, count = backend.open);
+    let caption = strings::WILL_TIME_OUT.fill(lang, &[("count", &backend.open.to_string())]);
     widgets.first_fitting(rect, &[&caption], font::CAPTION, ColorToken::InkSoft);
 }
 

@@ -1,6 +1,7 @@
 //! The positions of the phones, their queues, and the links below them.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::diagram::Diagram;
+use faultscope_scene::{Point, Rect};
 
 pub(super) struct Layout {
     phones: Rect,

@@ -1,6 +1,6 @@
 //! A general's state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use serde_json::{Map, Value, json};
 
 use crate::byzantine::{Node, strings};
 

@@ -1,8 +1,7 @@
 //! Localised strings generated from `ntp.i18n`.
 
-use faultscope_framework::fill;
 use faultscope_framework::lab::units::format_scaled;
-use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Params, Reply};
+use faultscope_protocol::clocks::ntp::{Command, Correction, Message, Note, Reply};
 
 include!(concat!(env!("OUT_DIR"), "/clocks/ntp/ntp.rs"));
 
@@ -24,5 +23,5 @@ pub(super) fn with_millis(
     time_us: i64,
     lang: faultscope_framework::lab::i18n::Lang,
 ) -> String {
-    fill!(text, lang, ms = millis(time_us))
+    text.fill(lang, &[("ms", &millis(time_us))])
 }

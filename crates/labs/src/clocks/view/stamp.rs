@@ -1,7 +1,8 @@
 //! The drawing of one timestamp.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::diagram::{Tint, WidgetPainter, font};
 use faultscope_protocol::clocks::logical::{Timestamp, Vector};
+use faultscope_scene::{ColorToken, Rect, Style};
 
 pub(super) const CELL_HEIGHT: f64 = 20.0;
 

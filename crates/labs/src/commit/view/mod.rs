@@ -7,12 +7,21 @@ mod fields;
 mod history;
 mod money;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::appearance::{NodeAppearance, Outline, Severity};
+use faultscope_framework::lab::control::Control;
+use faultscope_framework::lab::diagram::{Chip, Diagram, MessageStyle, NodeShape, NodeStyle, Tint, font};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
 use faultscope_framework::lab::units::format_time;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::commit::{
     ACCEPTOR, COORDINATOR, Commit, Coordinator, Decision, Message, PARTICIPANT, Phase, Reply, State,
     TransactionId, Variant, Vote,
 };
+use faultscope_scene::{ColorToken, Rect};
+use serde_json::{Map, Value};
 
 use self::history::{Transfer, TransferHistory, followed_client};
 use self::money::Money;
@@ -89,9 +98,9 @@ impl LabView for CommitModel {
             COORDINATOR => strings::COORDINATOR.get(lang).to_owned(),
             ACCEPTOR => {
                 let earlier = world.servers().filter(|other| other.role() == ACCEPTOR && other.id < node.id);
-                fill!(strings::ACCEPTOR, lang, number = earlier.count() + 2)
+                strings::ACCEPTOR.fill(lang, &[("number", &(earlier.count() + 2).to_string())])
             }
-            _ => fill!(strings::BANK, lang, letter = bank_letter(node.id)),
+            _ => strings::BANK.fill(lang, &[("letter", &bank_letter(node.id))]),
         }
     }
 
@@ -128,7 +137,8 @@ impl LabView for CommitModel {
                 let text = if account.is_some() { strings::ACCOUNT_LOCKED } else { strings::ACCOUNT_BALANCE };
                 let account = account.unwrap_or(1);
                 let balance = dollars(query::durable_balance(node, account));
-                appearance.remark = fill!(text, lang, account, balance);
+                appearance.remark =
+                    text.fill(lang, &[("account", &account.to_string()), ("balance", &balance)]);
             }
             Some(Commit::Client(client)) => {
                 if let Some(open) = client.open.values().next() {
@@ -236,8 +246,13 @@ impl LabView for CommitModel {
 
     /// Labels a message and adds the amount or vote that it carries. Transfers of clients that the diagram does
     /// not follow are drawn as background traffic.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        let message = sent.body;
+    fn message_style(
+        &self,
+        world: World<'_>,
+        _: (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
         let style = MessageStyle::labeled(strings::message(message, false));
         let is_followed = followed_client(world).is_none_or(|client| client == message.transaction().client);
         let amount = |amount| Chip::new(signed_dollars(amount), MONEY);
@@ -363,10 +378,10 @@ fn draw_phases(
     let names_in = |template: LocalizedText| {
         let mut names = phases.map(|(number, name)| match number {
             0 => name.get(lang).to_owned(),
-            _ => fill!(template, lang, number, name = name.get(lang)),
+            _ => template.fill(lang, &[("number", &number.to_string()), ("name", name.get(lang))]),
         });
         if let Some(index) = skipped {
-            names[index] = fill!(strings::PHASE_SKIPPED, lang, name = &names[index]);
+            names[index] = strings::PHASE_SKIPPED.fill(lang, &[("name", &names[index])]);
         }
         names
     };
@@ -443,13 +458,13 @@ fn describe(diagram: &Diagram<'_>, transfer: &Transfer) -> String {
     let [payer, payees @ ..] = &transfer.parts[..] else { return String::new() };
     if transfer.is_overdraft {
         let amount = dollars(payer.amount.saturating_neg());
-        return fill!(strings::OVERDRAWS, lang, from = name(payer.participant), amount);
+        return strings::OVERDRAWS.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount)]);
     }
     let amount = dollars(payees.first().map_or(0, |part| part.amount));
     let banks: VecSet<NodeId> = payees.iter().map(|part| part.participant).collect();
     let to = strings::list(banks.iter().copied().map(name), lang);
     let text = if payees.len() == 1 { strings::PAYS } else { strings::PAYS_EACH };
-    fill!(text, lang, from = name(payer.participant), amount, to)
+    text.fill(lang, &[("from", &name(payer.participant)), ("amount", &amount), ("to", &to)])
 }
 
 /// Returns the headline, caption and colour that report a violation or blocked banks.
@@ -472,8 +487,8 @@ fn headline(
     let since_us = history.oldest_blocked(world)?.blocked_us?;
     let figure = if count == 1 { strings::ONE_BANK_BLOCKED } else { strings::BANKS_BLOCKED };
     Some((
-        fill!(figure, lang, count),
-        fill!(strings::BLOCKED_FOR, lang, time = format_time(diagram.now_us().saturating_sub(since_us))),
+        figure.fill(lang, &[("count", &count.to_string())]),
+        strings::BLOCKED_FOR.fill(lang, &[("time", &format_time(diagram.now_us().saturating_sub(since_us)))]),
         Tint::Warn,
     ))
 }
@@ -501,13 +516,9 @@ fn progress(
         Phase::PreCommitting | Phase::Committing | Phase::Aborting => strings::ACKS,
         Phase::Recovering | Phase::Ended | Phase::Aborted => return None,
     };
-    Some(fill!(
-        text,
-        lang,
-        voted = txn.votes.values().flatten().count(),
-        acked = txn.acks.len(),
-        all = txn.votes.len()
-    ))
+    let [voted, acked, all] = [txn.votes.values().flatten().count(), txn.acks.len(), txn.votes.len()]
+        .map(|count| count.to_string());
+    Some(text.fill(lang, &[("voted", &voted), ("acked", &acked), ("all", &all)]))
 }
 
 /// Returns a command in which the richest bank pays all the others, so that it can be repeated indefinitely.

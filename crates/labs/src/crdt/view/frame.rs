@@ -1,6 +1,7 @@
 //! What all parts of one frame read from the run.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::crdt::{Command, Params, REPLICAS, Replica, Tag};
 
 use super::history::Edits;

@@ -1,6 +1,7 @@
 //! The positions of the devices and their links: side by side, or stacked on a narrow screen.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::diagram::Diagram;
+use faultscope_scene::{Point, Rect};
 
 /// The parts of the picture. One for which there is no room has no height.
 pub(super) struct Layout {

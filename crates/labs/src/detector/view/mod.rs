@@ -9,9 +9,16 @@ pub(super) mod history;
 mod lanes;
 mod swim;
 
-use faultscope_framework::lab::control::ControlKind;
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_core::collections::VecSet;
+use faultscope_framework::lab::appearance::{NodeAppearance, Severity};
+use faultscope_framework::lab::control::{Control, ControlKind};
+use faultscope_framework::lab::diagram::{Diagram, MessageStyle};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::schema::Settings;
+use faultscope_framework::lab::view::{Formatters, LabView, StateFn};
 use faultscope_protocol::detector::{DetectionMethod, Member, Message, PeerStatus};
+use faultscope_sim::{Action, Status};
 
 use self::history::{OBSERVER, Observations};
 use super::model::DetectorModel;
@@ -54,8 +61,13 @@ impl LabView for DetectorModel {
     }
 
     /// Labels the observer's evidence and SWIM's probes. All other traffic is background.
-    fn message_style(&self, world: World<'_>, sent: InFlight<'_, Message>, lang: Lang) -> MessageStyle {
-        let (from, to, message) = (sent.from, sent.to, sent.body);
+    fn message_style(
+        &self,
+        world: World<'_>,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+        lang: Lang,
+    ) -> MessageStyle {
         let style = MessageStyle::labeled(strings::message(message, false));
         if world.params().is_some_and(|params| params.method == DetectionMethod::Swim) {
             return MessageStyle { payload: swim::gossip_chip(message, lang), ..style };
@@ -115,7 +127,9 @@ pub(super) fn heal(
 ) -> Control {
     let mut control = Control::heal(world);
     if let ControlKind::Button(actions) = &mut control.kind {
-        actions.extend(commands.map(|(node, command)| Action::command(node, command)));
+        actions.extend(
+            commands.map(|(node, command)| Action::Command { node, tokens: vec![command.to_owned()] }),
+        );
     }
     control
 }
@@ -137,7 +151,7 @@ fn host_fault(node: Node<'_>) -> Option<(LocalizedText, Severity)> {
 /// Fills `few` with the ids as `{who}` or, if there are too many, `many` with their `{count}`.
 fn list_or_count(ids: &[NodeId], few: LocalizedText, many: LocalizedText, lang: Lang) -> String {
     if ids.len() > MAX_LISTED {
-        return fill!(many, lang, count = ids.len());
+        return many.fill(lang, &[("count", &ids.len().to_string())]);
     }
-    fill!(few, lang, who = ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))
+    few.fill(lang, &[("who", &ids.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", "))])
 }

@@ -1,6 +1,7 @@
 //! The wording of each scenario: the names of its rows and values, its SQL, and its invariant.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::diagram::Tint;
+use faultscope_framework::lab::i18n::Lang;
 use faultscope_protocol::isolation::{AbortReason, Engine, Key, Scenario, Statement, TxnId};
 
 use super::history::{Outcome, Round};
@@ -59,13 +60,13 @@ impl Story {
     }
 
     pub(super) fn row(self, key: Key) -> &'static str {
-        self.person(key as u16 + 1).unwrap_or(key.name())
+        self.person(key as u16 + 1).unwrap_or_else(|| key.into())
     }
 
     /// Returns how a sentence refers to a row.
     pub(super) fn row_phrase(self, key: Key) -> String {
         let person = self.person(key as u16 + 1);
-        person.map_or_else(|| key.to_string(), |name| fill!(text::ROW_OF, self.lang, name))
+        person.map_or_else(|| key.to_string(), |name| text::ROW_OF.fill(self.lang, &[("name", name)]))
     }
 
     pub(super) fn value(self, value: i32) -> String {
@@ -97,21 +98,21 @@ impl Story {
         let (full, brief) = match outcome {
             Outcome::Read(versions) if is_doctors => {
                 let count = versions.iter().filter(|version| version.value != 0).count();
-                let brief = fill!(text::COUNT_ON_CALL, lang, count);
+                let brief = text::COUNT_ON_CALL.fill(lang, &[("count", &count.to_string())]);
                 (if count == 2 { text::MAY_LEAVE } else { text::READS }, brief)
             }
             Outcome::Read(versions) => (text::READS, strings::assignments(versions)),
             Outcome::Wrote(version) if is_doctors => (text::WRITES, self.value(version.value)),
             Outcome::Wrote(version) => (text::WRITES, strings::assignments(&[*version])),
             Outcome::WaitsFor(blocker) => {
-                let full = fill!(text::WAITS_FOR, lang, name = self.actor(*blocker));
+                let full = text::WAITS_FOR.fill(lang, &[("name", &self.actor(*blocker))]);
                 return [full, text::WAITING.get(lang).to_owned()];
             }
             Outcome::Committed => (text::COMMITS, "✓".to_owned()),
             Outcome::Aborted(AbortReason::Rollback) => (text::ROLLS_BACK, String::new()),
             Outcome::Aborted(reason) => (text::FAILS, strings::abort_reason(reason, lang)),
         };
-        [fill!(full, lang, detail = brief), brief]
+        [full.fill(lang, &[("detail", &brief)]), brief]
     }
 
     pub(super) fn headline(self, engine: &Engine, round: &Round) -> Headline {
@@ -138,8 +139,8 @@ impl Story {
                 };
             }
         };
-        let caption = reference.map(|count| fill!(caption, self.lang, count));
-        let figure = fill!(figure, self.lang, count = sum);
+        let caption = reference.map(|count| caption.fill(self.lang, &[("count", &count.to_string())]));
+        let figure = figure.fill(self.lang, &[("count", &sum.to_string())]);
         Headline { figure, caption: caption.unwrap_or_default(), is_wrong }
     }
 }

@@ -1,9 +1,11 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::lock::{
     Client, LocalMutex, Lock, LockKey, MUTEX, RESOURCE, Resource, SERVICE, Stable, Store, Variant,
 };
+use serde_json::{Map, Value, json};
 
 use crate::coordination::view::server_state;
 use crate::lock::Node;
@@ -102,7 +104,11 @@ fn client_state(id: NodeId, client: &Client) -> Value {
         "primary": client.primary,
     });
     if let Some(service) = &client.service {
-        state = merge_fields([state, crate::coordination::view::client_state(&service.client)]).into();
+        if let (Value::Object(object), Value::Object(session_fields)) =
+            (&mut state, crate::coordination::view::client_state(&service.client))
+        {
+            object.extend(session_fields);
+        }
         state["service_step"] = json!(service.step);
         state["znode"] = json!(service.znode);
         state["watching"] = json!(service.watching);

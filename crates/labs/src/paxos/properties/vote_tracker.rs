@@ -2,7 +2,8 @@
 
 use std::hash::Hash;
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_core::collections::PersistentMap;
 
 /// The votes and chosen values of a run, by instance or log slot. Clones share structure, because monitors
 /// are cloned into every snapshot.

@@ -2,7 +2,9 @@
 //!
 //! Without them, a program could leave everything to one fixed server, or elect leaders without a vote.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_core::collections::{VecMap, VecSet};
+use faultscope_sim::{ActiveFault, Observation, Status};
 
 use super::leader_name;
 use crate::playground::protocol::{Answer, Reply};

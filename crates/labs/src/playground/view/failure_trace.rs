@@ -5,10 +5,12 @@
 
 mod anomalies;
 
-use faultscope_framework::lab::failure_trace::{FailureTrace, TracedStep};
-use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories};
-use faultscope_framework::lab::prelude::*;
-use faultscope_sim::MonitorStatus;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::coding_task::{FailureTrace, TracedStep};
+use faultscope_framework::lab::i18n::{Lang, LocalizedText};
+use faultscope_framework::lab::linearizability::{CallOutcome, KeyHistories, KeyOperation, KeyResult};
+use faultscope_sim::{MonitorStatus, Observation, Property, PropertyId, Run};
+use serde_json::Value;
 
 use super::transcript::{Application, Exchange, Moment, Transcript, Transfer};
 use super::{describe_answer, describe_message};
@@ -87,7 +89,8 @@ impl Tracer<'_> {
         };
         let request = match exchange.request.operation {
             Operation::Send { key } => {
-                fill!(strings::TRACE_SEND, self.lang, message = message_id(exchange.op), key)
+                let message = message_id(exchange.op).to_string();
+                strings::TRACE_SEND.fill(self.lang, &[("message", &message), ("key", &key.to_string())])
             }
             operation => strings::operation(&operation, self.lang),
         };

@@ -1,9 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use serde_json::{Map, Value, json};
 
 use crate::playground::Node;
-use crate::playground::protocol::{PlaygroundNode, parse_for_display};
+use crate::playground::protocol::parse_for_display;
+use crate::playground::protocol::state_machine::PlaygroundNode;
 
 /// Returns whether a node has the JavaScript API, and so a label, a state and a disk.
 fn runs_javascript(node: Node<'_>) -> bool {

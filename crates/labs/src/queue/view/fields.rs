@@ -1,9 +1,10 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::queue::{
     Broker, Consumer, Controller, Log, Partition, Producer, Queue, Replica, Stable,
 };
+use serde_json::{Map, Value, json};
 
 use crate::queue::query::unflushed;
 use crate::queue::{Node, strings};

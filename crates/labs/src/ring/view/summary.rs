@@ -1,7 +1,8 @@
 //! The diagram's figures as JSON, which lessons quote as `{run.KEY}`.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::schema::Settings;
 use faultscope_protocol::ring::key_name;
+use serde_json::{Map, Value};
 
 use super::cluster::Cluster;
 use crate::ring::strings::setting;

@@ -11,11 +11,12 @@ mod page;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use faultscope_framework::lab::Lab;
 use faultscope_labs::all_labs;
 
 use self::entries::Entry;
 use self::items::{Item, products_in};
-use crate::prelude::*;
+use super::harness::{Check, once};
 
 pub(super) const CHECKS: &[Check] = &[
     once!(every_product_name_is_audited),

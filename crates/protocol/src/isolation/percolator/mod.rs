@@ -13,6 +13,7 @@ mod params;
 mod row;
 
 use faultscope_core::{Effects, Input, Protocol};
+use serde::Serialize;
 
 pub use self::client::{Client, Transaction};
 pub use self::message::{Command, Ending, Lock, Message, Note, Reply, Timer, TransactionStatus};
@@ -25,7 +26,7 @@ const TIMESTAMP_RANGE: u64 = 100;
 type Fx<'a> = Effects<'a, Percolator>;
 
 /// The state of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Percolator {
     /// The server of one row.
     Row(Row),

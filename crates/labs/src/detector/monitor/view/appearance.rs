@@ -1,6 +1,7 @@
 //! The ids and names of the monitoring nodes.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_core::NodeId;
+use faultscope_framework::lab::i18n::LocalizedText;
 
 use crate::detector::monitor::strings;
 

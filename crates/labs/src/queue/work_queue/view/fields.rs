@@ -1,7 +1,8 @@
 //! Node state as JSON fields, for traces and the inspector.
 
-use faultscope_framework::lab::prelude::*;
+use faultscope_framework::lab::merge_fields;
 use faultscope_protocol::queue::work_queue::WorkQueueNode;
+use serde_json::{Map, Value, json};
 
 use crate::queue::work_queue::Node;
 use crate::queue::work_queue::query::{flushed_count, queued_messages};
